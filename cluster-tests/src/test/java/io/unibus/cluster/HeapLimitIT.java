@@ -21,6 +21,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A store with more records than fit into the memory of a node. */
 @Tag("long")
 final class HeapLimitIT {
-    private static final int ROOMS = 40;
+    private static final int ROOMS = 100;
     private static final int MEMBERS = 5_000;
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
@@ -39,7 +41,7 @@ final class HeapLimitIT {
     private final Random random = Settings.random();
 
     @Test
-    void nodeWithTooLittleMemoryEndsAndNamesTheOptionThatGivesItMore() throws Exception {
+    void nodeWithTooLittleMemoryEndsAndNamesASizeThatIsEnough() throws Exception {
         NodeProcess filled = node("256m").start();
         fill(filled.awaitReady().nats());
         filled.stop();
@@ -47,11 +49,12 @@ final class HeapLimitIT {
         scenario.expectError("do not fit into the memory");
         NodeProcess small = node("64m").start();
         assertThat(small.awaitExit(LIMIT)).as(small.log()).isEqualTo(78);
-        assertThat(small.log())
-                .contains("the records of UNIBUS_rooms do not fit into the memory of this node")
-                .contains("UNIBUS_JAVA_OPTS=-Xmx1");
+        assertThat(small.log()).contains("the records of UNIBUS_rooms do not fit into the memory of this node");
+        Matcher advice = Pattern.compile("UNIBUS_JAVA_OPTS=-Xmx([0-9]+)m").matcher(small.log());
+        assertThat(advice.find()).as(small.log()).isTrue();
+        assertThat(Integer.parseInt(advice.group(1))).isBetween(160, 320);
 
-        NodeProcess large = node("256m").start();
+        NodeProcess large = node(advice.group(1) + "m").start();
         assertThat(large.awaitReady().store()).isEqualTo("kv");
         large.stop();
     }

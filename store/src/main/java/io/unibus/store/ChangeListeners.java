@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,10 +43,10 @@ public final class ChangeListeners {
      * @param after the position; without one, nothing is reported before {@link #limitTo}
      * @param backlog the present changes, in the order of their revisions
      */
-    public synchronized void add(ChangeListener listener, OptionalLong after, List<StoreChange> backlog) {
+    public synchronized void add(ChangeListener listener, OptionalLong after, Stream<StoreChange> backlog) {
         Position position = new Position(listener, after.orElse(UNDECIDED));
         listeners.add(position);
-        report(position, backlog);
+        backlog.forEachOrdered(change -> report(position, List.of(change)));
     }
 
     public synchronized boolean isEmpty() {

@@ -1,7 +1,8 @@
 package io.unibus.store;
 
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
@@ -24,8 +25,10 @@ public record PageRequest<K extends Comparable<K>>(Optional<K> after, int limit)
     }
 
     /** Returns the entries of this page from a map. */
-    public <V> Stream<V> of(NavigableMap<K, V> all) {
-        return after.map(key -> all.tailMap(key, false)).orElse(all).values().stream()
+    public <V> Stream<V> of(SortedMap<K, V> all) {
+        return after.map(all::tailMap).orElse(all).entrySet().stream()
+                .filter(entry -> !entry.getKey().equals(after.orElse(null)))
+                .map(Map.Entry::getValue)
                 .limit(limit);
     }
 }

@@ -36,7 +36,7 @@ public record RoomState(Room room, long revision, SortedMap<Endpoint, Member> me
     public static final int MAX_MEMBERS = ChainState.MAX_MEMBERS;
 
     public RoomState {
-        members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
+        members = SortedListMap.copyOf(members);
     }
 
     /** Returns the state of a room without a chain. */

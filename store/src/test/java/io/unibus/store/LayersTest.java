@@ -107,6 +107,18 @@ class LayersTest {
     }
 
     @Test
+    void packedRecordsStayInTheViews() {
+        classes()
+                .that()
+                .resideInAPackage("io.unibus.store.packed")
+                .should()
+                .onlyHaveDependentClassesThat()
+                .resideInAnyPackage("io.unibus.store.packed", "io.unibus.store.jetstream")
+                .because("a form that is never stored or sent can change with any version")
+                .check(store);
+    }
+
+    @Test
     void storesKnowNothingOfEachOther() {
         forbid("io.unibus.store.jetstream", "io.unibus.store.sqlite", "io.unibus.store.transfer")
                 .because("a fault of one store must not need the other's code to be understood")

@@ -41,7 +41,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -245,8 +244,7 @@ public final class ControlPlane {
 
     /** Returns a page of a room's members, ordered by endpoint. */
     public Outcome<List<Member>> members(AdmittedCaller caller, RoomId id, PageRequest<Endpoint> page) {
-        return findAsMember(caller, id)
-                .map(state -> page.of(new TreeMap<>(state.members())).toList());
+        return findAsMember(caller, id).map(state -> page.of(state.members()).toList());
     }
 
     public Outcome<Member> invite(AdmittedCaller caller, RoomId id, InviteRequest request) {

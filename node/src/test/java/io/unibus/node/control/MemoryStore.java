@@ -353,7 +353,7 @@ public final class MemoryStore implements Store {
      */
     @Override
     public synchronized void addChangeListener(ChangeListener listener, ChangePosition after) {
-        changeListeners.add(listener, after.in(ChangeSource.CHANGES), List.of());
+        changeListeners.add(listener, after.in(ChangeSource.CHANGES), Stream.empty());
         changeListeners.limitTo(changes);
     }
 

@@ -4,15 +4,16 @@ import io.unibus.store.ChangeListener;
 import io.unibus.store.ChangeListeners;
 import io.unibus.store.ChangeSource;
 import io.unibus.store.StoreChange;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,17 +56,17 @@ final class ChangeReporter<K extends Comparable<K>, S> {
     /**
      * Adds a listener, reports the states in the view that are newer than its position, and from then on each change.
      *
-     * @param present returns the states in the view, in any order
+     * @param present returns the states in the view, in any order; no entry is applied while they are read
      */
-    synchronized void add(ChangeListener listener, OptionalLong after, Supplier<List<S>> present) {
-        List<StoreChange> found = new ArrayList<>();
-        if (after.isPresent()) {
-            present.get().stream()
-                    .filter(state -> comparison.revision(state) > after.getAsLong())
-                    .sorted(Comparator.comparingLong(comparison::revision))
-                    .forEach(state -> found.addAll(comparison.found(state)));
-        }
-        listeners.add(listener, after, found);
+    synchronized void add(ChangeListener listener, OptionalLong after, Supplier<Stream<S>> present) {
+        Stream<S> newer = after.isEmpty()
+                ? Stream.empty()
+                : present.get().filter(state -> comparison.revision(state) > after.getAsLong());
+        listeners.add(
+                listener,
+                after,
+                newer.sorted(Comparator.comparingLong(comparison::revision))
+                        .flatMap(state -> comparison.found(state).stream()));
         if (viewComplete) {
             listeners.limitTo(applied);
         }
@@ -124,9 +125,7 @@ final class ChangeReporter<K extends Comparable<K>, S> {
         Map<K, S> gone = new TreeMap<>(lastKnown);
         gone.keySet().removeIf(readable.negate());
         lastKnown.keySet().removeAll(gone.keySet());
-        List<StoreChange> changes = new ArrayList<>();
-        gone.values().forEach(state -> changes.addAll(comparison.between(applied, state, null)));
-        listeners.report(changes);
+        gone.values().forEach(state -> listeners.report(comparison.between(applied, state, null)));
     }
 
     /**
@@ -134,11 +133,11 @@ final class ChangeReporter<K extends Comparable<K>, S> {
      *
      * @param present the states in the view
      */
-    synchronized void clear(Map<K, S> present) {
+    synchronized void clear(Stream<S> present, Function<S, K> keyOf) {
         viewComplete = false;
         applied = 0;
         if (wasComplete && !listeners.isEmpty()) {
-            lastKnown.putAll(present);
+            present.forEach(state -> lastKnown.put(keyOf.apply(state), state));
             listeners.restart();
         } else {
             lastKnown.clear();

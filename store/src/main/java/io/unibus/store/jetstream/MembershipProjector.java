@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -264,8 +264,11 @@ final class MembershipProjector {
         AtomicInteger written = new AtomicInteger();
         boolean done = false;
         try {
-            List<ProjectedEntry> entries = scans ? scan() : inBothProjections(changed.orElseThrow());
-            view.restoreChanged(Optional.of(write(readable(entries), false, written)));
+            if (scans) {
+                PROJECTIONS.forEach(bucket -> correctAll(bucket, written));
+            } else {
+                correct(inBothProjections(changed.orElseThrow()), written);
+            }
             repairs = (repairs + 1) % REPAIRS_PER_SCAN;
             done = true;
             return written.get();
@@ -281,32 +284,40 @@ final class MembershipProjector {
         return entries.stream().filter(entry -> view.isReadable(entry.key())).toList();
     }
 
-    /** Returns all entries that differ from the view. */
-    private List<ProjectedEntry> scan() {
-        return PROJECTIONS.stream()
-                .flatMap(bucket -> scan(bucket).stream().map(key -> new ProjectedEntry(bucket, key)))
-                .toList();
+    private void correct(List<ProjectedEntry> entries, AtomicInteger written) {
+        view.restoreChanged(Optional.of(write(readable(entries), false, written)));
     }
 
-    /** Returns the memberships whose entries in a bucket differ from the view. */
-    private Set<BucketKeys.OfMember> scan(Bucket bucket) {
-        Set<BucketKeys.OfMember> wrong = new HashSet<>();
-        view.forEachMembership(wrong::add);
+    /** Corrects the entries of a bucket while it is scanned, since a list of all wrong ones may not fit into memory. */
+    private void correctAll(Bucket bucket, AtomicInteger written) {
+        Set<ProjectedEntry> wrong = new LinkedHashSet<>();
+        scan(bucket, key -> {
+            wrong.add(new ProjectedEntry(bucket, key));
+            if (wrong.size() == ENTRIES_AT_A_TIME) {
+                correct(List.copyOf(wrong), written);
+                wrong.clear();
+            }
+        });
+        correct(List.copyOf(wrong), written);
+    }
+
+    /** Reports the memberships whose entries in a bucket are missing or differ from the view. */
+    private void scan(Bucket bucket, Consumer<BucketKeys.OfMember> onWrong) {
+        MembershipChecklist expected = new MembershipChecklist(view.all());
         new BucketScanner(buckets.reader(), bucket).run(entry -> {
             try {
                 BucketKeys.OfMember key = bucket == Bucket.MEMBERS
                         ? BucketKeys.parseMember(entry.key())
                         : BucketKeys.parseRoomByMember(entry.key());
-                if (isCorrect(Optional.of(entry), view.member(key))) {
-                    wrong.remove(key);
-                } else {
-                    wrong.add(key);
+                expected.markSeen(key);
+                if (!isCorrect(Optional.of(entry), view.member(key))) {
+                    onWrong.accept(key);
                 }
             } catch (MalformedException e) {
                 LOG.debug("the entry {} is of another version and is not checked", entry.key(), e);
             }
         });
-        return wrong;
+        expected.forEachUnseen(onWrong);
     }
 
     /** The entry of a membership in one of the projections. */

@@ -17,27 +17,24 @@ import io.unibus.store.StoreChange;
 import io.unibus.store.kv.BucketEntry;
 import io.unibus.store.kv.EntryListener;
 import io.unibus.store.kv.Revisioned;
+import io.unibus.store.packed.PackedRoom;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
 import io.unibus.store.records.RoomRecord;
 import io.unibus.store.records.RoomTombstone;
 import io.unibus.store.records.SubjectReservation;
 import io.unibus.store.records.UndecodableRecords;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +45,7 @@ final class RoomView implements EntryListener {
     /** With more changed memberships than this, all memberships count as changed. */
     private static final int MAX_CHANGED = 50_000;
 
-    private final TreeMap<RoomId, RoomRecord> rooms = new TreeMap<>();
+    private final TreeMap<RoomId, PackedRoom> rooms = new TreeMap<>();
     private final Map<RoomId, Long> removed = new HashMap<>();
     /** The tombstones of deleted rooms whose other entries may not be removed yet. */
     private final Map<RoomId, Revisioned<RoomTombstone>> uncleared = new HashMap<>();
@@ -57,12 +54,12 @@ final class RoomView implements EntryListener {
 
     private final Map<Subject, RoomId> subjects = new HashMap<>();
     private final Map<Subject, Long> removedSubjects = new HashMap<>();
-    private final Map<Endpoint, Memberships> memberships = new HashMap<>();
+    private final MembershipIndex memberships = new MembershipIndex();
     private final UndecodableRecords undecodable = new UndecodableRecords(Bucket.ROOMS);
     private final Map<String, ChangeObserver> observers = new HashMap<>();
     private final AccessListeners listeners = new AccessListeners();
     /** Reports changes. Always lock it before this view. */
-    private final ChangeReporter<RoomId, RoomRecord> reporter =
+    private final ChangeReporter<RoomId, PackedRoom> reporter =
             new ChangeReporter<>(ChangeSource.ROOMS, new RoomComparison());
 
     private Set<BucketKeys.OfMember> changed = new HashSet<>();
@@ -70,9 +67,6 @@ final class RoomView implements EntryListener {
     private long applied;
     /** The number of times that revisions were skipped, as happens when the view is repaired by pages. */
     private long gaps;
-
-    /** The rooms of an endpoint, with the one shared instance of that endpoint. */
-    private record Memberships(Endpoint endpoint, TreeSet<RoomId> rooms) {}
 
     /**
      * Observes whether one change of a room is applied to the view, even when later changes follow before anybody asks.
@@ -126,10 +120,11 @@ final class RoomView implements EntryListener {
      * thread.
      */
     void addChangeListener(ChangeListener listener, OptionalLong after) {
-        reporter.add(listener, after, this::records);
+        reporter.add(listener, after, () -> all().stream());
     }
 
-    private synchronized List<RoomRecord> records() {
+    /** Returns all rooms whose records are decodable, ordered by room id. */
+    synchronized List<PackedRoom> all() {
         return List.copyOf(rooms.values());
     }
 
@@ -142,10 +137,14 @@ final class RoomView implements EntryListener {
 
     /** Returns the room and its members at one revision. */
     Optional<RoomState> state(RoomId id) {
-        return record(id).map(RoomRecord::state);
+        return find(id).map(PackedRoom::state);
     }
 
-    synchronized Optional<RoomRecord> record(RoomId id) {
+    Optional<RoomRecord> record(RoomId id) {
+        return find(id).map(PackedRoom::unpack);
+    }
+
+    private synchronized Optional<PackedRoom> find(RoomId id) {
         undecodable.requireDecodable(BucketKeys.room(id));
         return Optional.ofNullable(rooms.get(id));
     }
@@ -191,29 +190,23 @@ final class RoomView implements EntryListener {
     /** Returns a page of the rooms, ordered by room id. */
     synchronized List<Room> page(PageRequest<RoomId> page) {
         undecodable.requireAllDecodable();
-        return page.of(rooms).map(RoomRecord::room).toList();
+        return page.of(rooms).map(room -> room.state().room()).toList();
     }
 
     /** Returns a page of the rooms of an endpoint, ordered by room id. */
     synchronized List<MemberRoom> roomsOf(Endpoint endpoint, PageRequest<RoomId> page) {
         undecodable.requireAllDecodable();
-        List<MemberRoom> found = new ArrayList<>();
-        Memberships of = memberships.get(endpoint);
-        if (of != null) {
-            NavigableSet<RoomId> after =
-                    page.after().map(room -> of.rooms().tailSet(room, false)).orElse(of.rooms());
-            for (RoomId id : after) {
-                if (found.size() == page.limit()) {
-                    break;
-                }
-                RoomState state = Objects.requireNonNull(rooms.get(id)).state();
-                Room room = state.room();
-                state.member(endpoint)
-                        .ifPresent(member -> found.add(new MemberRoom(
-                                id, room.subject(), room.epoch(), room.policy(), member.role(), member.joinedAt())));
-            }
-        }
-        return found;
+        return memberships
+                .page(endpoint, page)
+                .map(id -> memberRoom(id, endpoint))
+                .toList();
+    }
+
+    private MemberRoom memberRoom(RoomId id, Endpoint endpoint) {
+        RoomState state = Objects.requireNonNull(rooms.get(id)).state();
+        Room room = state.room();
+        Member member = state.member(endpoint).orElseThrow();
+        return new MemberRoom(id, room.subject(), room.epoch(), room.policy(), member.role(), member.joinedAt());
     }
 
     synchronized long count() {
@@ -224,15 +217,15 @@ final class RoomView implements EntryListener {
     synchronized List<Room> withHistory() {
         undecodable.requireAllDecodable();
         return rooms.values().stream()
-                .map(RoomRecord::room)
                 .filter(room -> room.policy().history().isPresent())
+                .map(room -> room.state().room())
                 .toList();
     }
 
     /** Adds memberships that {@link #takeChanged} returned to the changed ones again. */
     synchronized void restoreChanged(Optional<? extends Collection<BucketKeys.OfMember>> taken) {
         allChanged |= taken.isEmpty();
-        taken.ifPresent(changed::addAll);
+        taken.ifPresent(keys -> keys.forEach(key -> addChanged(key.room(), key.endpoint())));
     }
 
     /** Returns whether the record of the room is decodable, if there is one. */
@@ -244,17 +237,6 @@ final class RoomView implements EntryListener {
     synchronized Optional<Member> member(BucketKeys.OfMember key) {
         return Optional.ofNullable(rooms.get(key.room()))
                 .flatMap(record -> record.state().member(key.endpoint()));
-    }
-
-    /** Passes every membership to a visitor. */
-    void forEachMembership(Consumer<BucketKeys.OfMember> visitor) {
-        for (RoomRecord record : records()) {
-            RoomId id = record.roomId();
-            record.state()
-                    .members()
-                    .keySet()
-                    .forEach(endpoint -> visitor.accept(new BucketKeys.OfMember(id, endpoint)));
-        }
     }
 
     /**
@@ -310,16 +292,26 @@ final class RoomView implements EntryListener {
         if (entry.deleted()) {
             removedSubjects.put(subject, entry.revision());
         } else {
-            subjects.put(subject, SubjectReservation.fromJson(entry.value()).room());
+            RoomId holder = SubjectReservation.fromJson(entry.value()).room();
+            subjects.put(subject, holder);
+            Optional.ofNullable(rooms.get(holder)).ifPresent(this::shareSubject);
         }
     }
 
-    private List<StoreChange> putRoom(RoomId id, BucketEntry entry, boolean wasUnreadable, AccessChanges changes) {
-        RoomRecord before = rooms.remove(id);
+    /** Replaces the subject and id in a room's reservation by the room's own instances, to save memory. */
+    private void shareSubject(PackedRoom room) {
+        if (subjects.remove(room.subject(), room.id())) {
+            subjects.put(room.subject(), room.id());
+        }
+    }
+
+    private List<StoreChange> putRoom(RoomId key, BucketEntry entry, boolean wasUnreadable, AccessChanges changes) {
+        PackedRoom before = rooms.remove(key);
+        RoomId id = before == null ? key : before.id(); // the instance that the indexes share
         removed.remove(id);
         uncleared.remove(id);
         cleared.remove(id);
-        RoomRecord after = null;
+        PackedRoom after = null;
         try {
             if (entry.deleted()) {
                 removed.put(id, entry.revision());
@@ -332,9 +324,7 @@ final class RoomView implements EntryListener {
                 }
                 notifyObserver(tombstone.change(), entry.revision());
             } else {
-                after = RoomRecord.fromJson(entry.value(), entry.revision(), this::intern);
-                rooms.put(id, after);
-                notifyObserver(after.lastChange(), entry.revision());
+                after = putRecord(id, RoomRecord.fromJson(entry.value(), entry.revision()));
             }
             return reporter.changes(id, entry.revision(), before, after, wasUnreadable);
         } catch (MalformedException e) {
@@ -342,12 +332,21 @@ final class RoomView implements EntryListener {
             throw e;
         } finally {
             changeMembers(id, members(before), members(after), changes);
-            if (before != null
-                    && after != null
-                    && !before.room().subject().equals(after.room().subject())) {
-                changes.addAll(after.state().members().keySet());
+            if (before != null && after != null && !before.subject().equals(after.subject())) {
+                changes.addAll(after.endpoints());
             }
         }
+    }
+
+    private PackedRoom putRecord(RoomId id, RoomRecord record) {
+        if (!record.roomId().equals(id)) {
+            throw new MalformedException("json", "it is the record of room " + record.roomId());
+        }
+        PackedRoom room = PackedRoom.of(id, record, memberships::intern);
+        rooms.put(id, room);
+        shareSubject(room);
+        notifyObserver(record.lastChange(), record.revision());
+        return room;
     }
 
     private void notifyObserver(String change, long revision) {
@@ -357,13 +356,8 @@ final class RoomView implements EntryListener {
         }
     }
 
-    private static SortedMap<Endpoint, Member> members(@Nullable RoomRecord record) {
+    private static SortedMap<Endpoint, Member> members(@Nullable PackedRoom record) {
         return record == null ? new TreeMap<>() : record.state().members();
-    }
-
-    private Endpoint intern(Endpoint endpoint) {
-        Memberships of = memberships.get(endpoint);
-        return of == null ? endpoint : of.endpoint();
     }
 
     private void changeMembers(
@@ -371,7 +365,7 @@ final class RoomView implements EntryListener {
         before.forEach((endpoint, member) -> {
             Member now = after.get(endpoint);
             if (now == null) {
-                leave(id, endpoint);
+                memberships.remove(endpoint, id);
             }
             if (!member.equals(now)) {
                 addChanged(id, endpoint);
@@ -380,21 +374,11 @@ final class RoomView implements EntryListener {
         });
         after.keySet().forEach(endpoint -> {
             if (!before.containsKey(endpoint)) {
-                memberships
-                        .computeIfAbsent(endpoint, key -> new Memberships(key, new TreeSet<>()))
-                        .rooms()
-                        .add(id);
+                memberships.add(endpoint, id);
                 addChanged(id, endpoint);
                 changes.add(endpoint);
             }
         });
-    }
-
-    private void leave(RoomId id, Endpoint endpoint) {
-        Memberships of = memberships.get(endpoint);
-        if (of != null && of.rooms().remove(id) && of.rooms().isEmpty()) {
-            memberships.remove(endpoint);
-        }
     }
 
     private void addChanged(RoomId id, Endpoint endpoint) {
@@ -421,7 +405,7 @@ final class RoomView implements EntryListener {
     }
 
     private synchronized List<StoreChange> reset() {
-        reporter.clear(rooms);
+        reporter.clear(rooms.values().stream(), PackedRoom::id);
         rooms.clear();
         removed.clear();
         uncleared.clear();

@@ -5,22 +5,20 @@ import io.unibus.store.ChangeSource;
 import io.unibus.store.StateDifference;
 import io.unibus.store.StoreChange;
 import io.unibus.store.StoreChange.Kind;
-import io.unibus.store.kv.Revisioned;
-import io.unibus.store.records.UserRecord;
+import io.unibus.store.packed.PackedUser;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the changes between two records of a user. */
-final class UserComparison implements ChangeReporter.Comparison<Revisioned<UserRecord>> {
+final class UserComparison implements ChangeReporter.Comparison<PackedUser> {
     @Override
-    public long revision(Revisioned<UserRecord> record) {
+    public long revision(PackedUser record) {
         return record.revision();
     }
 
     @Override
-    public List<StoreChange> between(
-            long revision, @Nullable Revisioned<UserRecord> before, @Nullable Revisioned<UserRecord> after) {
+    public List<StoreChange> between(long revision, @Nullable PackedUser before, @Nullable PackedUser after) {
         return StateDifference.ofUser(ChangeSource.USERS, revision, user(before), user(after));
     }
 
@@ -29,8 +27,8 @@ final class UserComparison implements ChangeReporter.Comparison<Revisioned<UserR
      * changed since, and otherwise only that the user was found.
      */
     @Override
-    public List<StoreChange> found(Revisioned<UserRecord> record) {
-        User user = record.value().user();
+    public List<StoreChange> found(PackedUser record) {
+        User user = record.user();
         if (!user.isActive()) {
             return List.of(change(record, Kind.USER_REVOKED, Optional.empty()));
         }
@@ -38,16 +36,11 @@ final class UserComparison implements ChangeReporter.Comparison<Revisioned<UserR
         return List.of(change(record, kind, Optional.of(user.role().toString())));
     }
 
-    private static StoreChange change(Revisioned<UserRecord> record, Kind kind, Optional<String> role) {
-        return StoreChange.ofUser(
-                ChangeSource.USERS,
-                record.revision(),
-                kind,
-                record.value().user().endpoint(),
-                role);
+    private static StoreChange change(PackedUser record, Kind kind, Optional<String> role) {
+        return StoreChange.ofUser(ChangeSource.USERS, record.revision(), kind, record.endpoint(), role);
     }
 
-    private static @Nullable User user(@Nullable Revisioned<UserRecord> record) {
-        return record == null ? null : record.value().user();
+    private static @Nullable User user(@Nullable PackedUser record) {
+        return record == null ? null : record.user();
     }
 }

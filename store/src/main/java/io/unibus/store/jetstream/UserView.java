@@ -13,6 +13,8 @@ import io.unibus.store.StoreChange;
 import io.unibus.store.kv.BucketEntry;
 import io.unibus.store.kv.EntryListener;
 import io.unibus.store.kv.Revisioned;
+import io.unibus.store.packed.PackedMap;
+import io.unibus.store.packed.PackedUser;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
 import io.unibus.store.records.UndecodableRecords;
@@ -22,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -30,13 +31,15 @@ import java.util.stream.Stream;
  * barrier tells how current the view is.
  */
 final class UserView implements EntryListener {
-    private final TreeMap<Endpoint, Revisioned<UserRecord>> users = new TreeMap<>();
+    /** The bytes of each {@link PackedUser} by its endpoint. */
+    private final PackedMap users = new PackedMap();
+
     private final Map<Endpoint, Long> removed = new HashMap<>();
     private final UndecodableRecords undecodable = new UndecodableRecords(Bucket.USERS);
     private final HandleIndex handles = new HandleIndex();
     private final AccessListeners listeners = new AccessListeners();
     /** Reports changes. Always lock it before this view. */
-    private final ChangeReporter<Endpoint, Revisioned<UserRecord>> reporter =
+    private final ChangeReporter<Endpoint, PackedUser> reporter =
             new ChangeReporter<>(ChangeSource.USERS, new UserComparison());
 
     private long applied;
@@ -81,13 +84,22 @@ final class UserView implements EntryListener {
         reporter.add(listener, after, this::records);
     }
 
-    private synchronized List<Revisioned<UserRecord>> records() {
-        return List.copyOf(users.values());
+    private Stream<PackedUser> records() {
+        return recordsAfter(Optional.empty());
+    }
+
+    private Stream<PackedUser> recordsAfter(Optional<Endpoint> endpoint) {
+        return users.after(endpoint.map(Endpoint::nkey).orElse(""))
+                .map(entry -> new PackedUser(new Endpoint(entry.getKey()), entry.getValue()));
+    }
+
+    private Optional<PackedUser> record(Endpoint endpoint) {
+        return users.get(endpoint.nkey()).map(bytes -> new PackedUser(endpoint, bytes));
     }
 
     synchronized Optional<Revisioned<UserRecord>> find(Endpoint endpoint) {
         undecodable.requireDecodable(BucketKeys.user(endpoint));
-        return Optional.ofNullable(users.get(endpoint));
+        return record(endpoint).map(PackedUser::unpack);
     }
 
     synchronized HandleBasis handleBasis(Endpoint endpoint, Handle handle) {
@@ -115,19 +127,22 @@ final class UserView implements EntryListener {
 
     private List<User> users(Stream<Endpoint> endpoints) {
         return endpoints
-                .flatMap(endpoint -> Optional.ofNullable(users.get(endpoint)).stream())
-                .map(held -> held.value().user())
+                .flatMap(endpoint -> record(endpoint).stream())
+                .map(PackedUser::user)
                 .toList();
     }
 
     synchronized List<User> all() {
         undecodable.requireAllDecodable();
-        return users.values().stream().map(held -> held.value().user()).toList();
+        return records().map(PackedUser::user).toList();
     }
 
     synchronized List<User> page(PageRequest<Endpoint> page) {
         undecodable.requireAllDecodable();
-        return page.of(users).map(held -> held.value().user()).toList();
+        return recordsAfter(page.after())
+                .limit(page.limit())
+                .map(PackedUser::user)
+                .toList();
     }
 
     synchronized long count() {
@@ -177,27 +192,41 @@ final class UserView implements EntryListener {
     }
 
     private List<StoreChange> putUser(Endpoint endpoint, BucketEntry entry, boolean wasUnreadable) {
-        Revisioned<UserRecord> before = users.remove(endpoint);
+        PackedUser before = record(endpoint).orElse(null);
         if (before != null) {
-            count(before, -1);
-            handles.remove(before.value().user());
+            remove(before.user());
         }
         removed.remove(endpoint);
-        Revisioned<UserRecord> after = null;
+        PackedUser after = null;
         if (entry.deleted()) {
             removed.put(endpoint, entry.revision());
         } else {
             try {
-                after = new Revisioned<>(UserRecord.fromJson(entry.value()), entry.revision());
+                after = add(endpoint, UserRecord.fromJson(entry.value()), entry.revision());
             } catch (MalformedException e) {
                 reporter.keep(endpoint, before);
                 throw e;
             }
-            users.put(endpoint, after);
-            count(after, 1);
-            handles.add(after.value().user());
         }
         return reporter.changes(endpoint, entry.revision(), before, after, wasUnreadable);
+    }
+
+    private PackedUser add(Endpoint endpoint, UserRecord record, long revision) {
+        User user = record.user();
+        if (!user.endpoint().equals(endpoint)) {
+            throw new MalformedException("json", "it is the record of user " + user.endpoint());
+        }
+        PackedUser packed = PackedUser.of(record, revision);
+        users.put(endpoint.nkey(), packed.bytes());
+        handles.add(user);
+        activeAdmins += user.isActiveAdmin() ? 1 : 0;
+        return packed;
+    }
+
+    private void remove(User user) {
+        users.remove(user.endpoint().nkey());
+        handles.remove(user);
+        activeAdmins -= user.isActiveAdmin() ? 1 : 0;
     }
 
     @Override
@@ -216,7 +245,7 @@ final class UserView implements EntryListener {
     }
 
     private synchronized List<StoreChange> reset() {
-        reporter.clear(users);
+        reporter.clear(records(), PackedUser::endpoint);
         users.clear();
         removed.clear();
         handles.clear();
@@ -224,11 +253,5 @@ final class UserView implements EntryListener {
         applied = 0;
         activeAdmins = 0;
         return List.of();
-    }
-
-    private void count(Revisioned<UserRecord> held, int change) {
-        if (held.value().user().isActiveAdmin()) {
-            activeAdmins += change;
-        }
     }
 }

@@ -48,7 +48,7 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
     private final BucketReader reader;
     private final StreamInspection inspection;
     private final EntryListener listener;
-    private final HeapLimit heap = HeapLimit.watch();
+    private final HeapLimit heap;
     private final Thread worker;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -81,17 +81,20 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
 
     private long repairs;
 
+    /** @param heap shared by the followers of all buckets that are read together */
     public BucketFollower(
             KvBucket bucket,
             RepublishSubscription subscription,
             BucketReader reader,
             StreamInspection inspection,
-            EntryListener listener) {
+            EntryListener listener,
+            HeapLimit heap) {
         this.bucket = bucket;
         this.subscription = subscription;
         this.reader = reader;
         this.inspection = inspection;
         this.listener = listener;
+        this.heap = heap;
         this.worker = new Thread(this::runRepairs, "unibus-follower-" + bucket.bucketName());
         this.worker.setDaemon(true);
     }
@@ -490,9 +493,11 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
         lock.lock();
         try {
             long before = applied;
+            long remaining = page.remaining() + page.entries().size();
             for (BucketEntry entry : page.entries()) {
+                remaining--;
                 if (entry.revision() > applied) {
-                    requireMemory();
+                    requireMemory(remaining);
                     apply(entry, reached);
                 }
             }
@@ -504,13 +509,18 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
     }
 
     /** Refuses further entries before the Java machine runs out of memory, as it would at each start anew. */
-    private void requireMemory() {
-        if (!wasComplete && heap.isReached()) {
+    private void requireMemory(long remaining) {
+        if (wasComplete) {
+            return;
+        }
+        heap.countEntry(bucket, remaining);
+        if (heap.isReached()) {
+            long needed = heap.neededMegabytes(HeapLimit.megabytes());
             throw new StoreUnusableException(
                     "the records of " + bucket.bucketName()
                             + " do not fit into the memory of this node, whose JVM may use "
-                            + HeapLimit.megabytes() + " MiB. To do: give it more, such as UNIBUS_JAVA_OPTS=-Xmx"
-                            + 2 * HeapLimit.megabytes() + "m",
+                            + HeapLimit.megabytes() + " MiB; all records need about " + needed
+                            + " MiB. To do: set UNIBUS_JAVA_OPTS=-Xmx" + needed + "m",
                     null);
         }
     }

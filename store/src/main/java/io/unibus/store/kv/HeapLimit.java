@@ -5,6 +5,8 @@ import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Notices that the objects in use fill the heap, before the Java machine runs out of memory. It counts what the last full garbage
@@ -17,10 +19,18 @@ public final class HeapLimit {
 
     private static final Duration COLLECTION_INTERVAL = Duration.ofMinutes(1);
 
+    /** An estimate of the heap is rounded up to a multiple of this. */
+    private static final int ROUND_MEGABYTES = 32;
+
+    private final Map<KvBucket, ReadProgress> progress = new ConcurrentHashMap<>();
+
     private long collectedAt = System.nanoTime() - COLLECTION_INTERVAL.toNanos();
 
     /** The parts for lasting objects. When they are full, the Java machine does little else than to collect garbage. */
     private final List<MemoryPoolMXBean> pools;
+
+    /** The number of a bucket's entries that were read, and that remain. */
+    private record ReadProgress(long read, long remaining) {}
 
     private HeapLimit(List<MemoryPoolMXBean> pools) {
         this.pools = pools;
@@ -60,6 +70,28 @@ public final class HeapLimit {
         return pools.stream()
                 .map(MemoryPoolMXBean::getCollectionUsage)
                 .anyMatch(usage -> usage.getUsed() > usage.getMax() / 100 * percent);
+    }
+
+    /** Counts an entry that the first read of a bucket takes into memory, and notes how many follow it. */
+    void countEntry(KvBucket bucket, long remaining) {
+        progress.merge(
+                bucket,
+                new ReadProgress(1, remaining),
+                (before, next) -> new ReadProgress(before.read() + 1, remaining));
+    }
+
+    /**
+     * Estimates the heap in MiB that holds all buckets and still takes new records. It assumes that the remaining entries are
+     * like those that were counted.
+     *
+     * @param filled the size in MiB of the heap that the counted entries have filled
+     */
+    long neededMegabytes(long filled) {
+        long read = progress.values().stream().mapToLong(ReadProgress::read).sum();
+        long remaining =
+                progress.values().stream().mapToLong(ReadProgress::remaining).sum();
+        double needed = filled * (1 + (double) remaining / Math.max(1, read)) * PERCENT / SCARCE_PERCENT;
+        return (long) Math.ceil(needed / ROUND_MEGABYTES) * ROUND_MEGABYTES;
     }
 
     /** Returns the size that the heap can have, in MiB. */

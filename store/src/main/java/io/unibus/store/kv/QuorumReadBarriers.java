@@ -60,6 +60,7 @@ public final class QuorumReadBarriers implements AutoCloseable {
         Duration longest = limits.operation().compareTo(LONGEST_WRITE) < 0 ? limits.operation() : LONGEST_WRITE;
         JetStreamWriter writer = new JetStreamWriter(connections, timer, nanoTime, longest);
         JetStreamReader reader = new JetStreamReader(connections, nanoTime, limits.operation());
+        HeapLimit heap = HeapLimit.watch();
         Map<KvBucket, BucketFollower> followers = new HashMap<>();
         Map<KvBucket, QuorumReadBarrier> barriers = new HashMap<>();
         for (KvBucket bucket : buckets) {
@@ -67,7 +68,12 @@ public final class QuorumReadBarriers implements AutoCloseable {
             EntryListener listener = listeners.get(bucket);
             if (listener != null) {
                 BucketFollower follower = new BucketFollower(
-                        bucket, new JetStreamRepublishSubscription(connections, bucket), reader, reader, listener);
+                        bucket,
+                        new JetStreamRepublishSubscription(connections, bucket),
+                        reader,
+                        reader,
+                        listener,
+                        heap);
                 followers.put(bucket, follower);
                 applied = follower;
             }

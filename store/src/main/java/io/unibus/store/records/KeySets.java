@@ -2,12 +2,12 @@ package io.unibus.store.records;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
+import io.unibus.store.SortedListMap;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /**
  * The names under which the sealed keys of one epoch of a room lie in the bucket. A key set is a group of sealed keys
@@ -21,7 +21,7 @@ public record KeySets(String name, SortedMap<Endpoint, String> joiners) {
     private static final int KEY_LENGTH = 43;
 
     public KeySets {
-        joiners = Collections.unmodifiableSortedMap(new TreeMap<>(joiners));
+        joiners = SortedListMap.copyOf(joiners);
     }
 
     public KeySets(String name, Map<Endpoint, String> joiners) {
@@ -53,15 +53,13 @@ public record KeySets(String name, SortedMap<Endpoint, String> joiners) {
     }
 
     /** Parses the lines that {@link #joinerLines} wrote. @throws MalformedException when a line has another form */
-    public static Map<Endpoint, String> parseJoiners(List<String> lines, UnaryOperator<Endpoint> interned) {
+    public static Map<Endpoint, String> parseJoiners(List<String> lines) {
         Map<Endpoint, String> joiners = new TreeMap<>();
         for (String line : lines) {
             if (line.length() <= KEY_LENGTH) {
                 throw new MalformedException("json", "this line names no key set: " + line);
             }
-            joiners.put(
-                    interned.apply(MemberLine.parseEndpoint(line.substring(0, KEY_LENGTH))),
-                    line.substring(KEY_LENGTH));
+            joiners.put(MemberLine.parseEndpoint(line.substring(0, KEY_LENGTH)), line.substring(KEY_LENGTH));
         }
         return joiners;
     }

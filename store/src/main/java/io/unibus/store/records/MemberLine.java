@@ -8,7 +8,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /**
  * A member in the record of its room, as a line of about 60 bytes: the endpoint's public key in base64url (43
@@ -23,11 +22,11 @@ record MemberLine(Member member, Optional<String> keySet) {
     private static final char DOT = '.';
 
     /** Parses a line. @throws MalformedException when it has another form */
-    static MemberLine parse(String line, UnaryOperator<Endpoint> interned) {
+    static MemberLine parse(String line) {
         if (line.length() <= KEY_LENGTH + 1) {
             throw malformed(line);
         }
-        Endpoint endpoint = interned.apply(parseEndpoint(line.substring(0, KEY_LENGTH)));
+        Endpoint endpoint = parseEndpoint(line.substring(0, KEY_LENGTH));
         int dot = line.indexOf(DOT, KEY_LENGTH);
         MemberRole role = switch (line.charAt(KEY_LENGTH)) {
             case OWNER -> MemberRole.OWNER;

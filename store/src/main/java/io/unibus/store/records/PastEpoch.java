@@ -4,7 +4,6 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.kv.BucketEntry;
-import java.util.function.UnaryOperator;
 
 /**
  * Refers to the key sets of an epoch that has ended. Whoever rekeys a room writes it before the room's new record,
@@ -18,9 +17,7 @@ public record PastEpoch(KeySets keySets, long version) {
     public static PastEpoch fromJson(byte[] bytes) {
         JsonObject json = JsonObject.parse(bytes);
         PastEpoch past = new PastEpoch(
-                new KeySets(
-                        json.requiredString("key_set"),
-                        KeySets.parseJoiners(json.strings("joiners"), UnaryOperator.identity())),
+                new KeySets(json.requiredString("key_set"), KeySets.parseJoiners(json.strings("joiners"))),
                 json.requiredLong("version"));
         json.refuseUnknownFields();
         return past;

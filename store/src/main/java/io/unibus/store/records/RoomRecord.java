@@ -23,7 +23,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /**
  * The record of a room with all its members. One compare-and-set of this record commits a change of the room.
@@ -141,21 +140,20 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
     /**
      * Parses a record.
      *
-     * @param interned returns the shared instance of an endpoint, to save memory
      * @throws MalformedException when it has another form, such as that of a newer or an older version
      */
-    public static RoomRecord fromJson(byte[] bytes, long revision, UnaryOperator<Endpoint> interned) {
+    public static RoomRecord fromJson(byte[] bytes, long revision) {
         JsonObject json = JsonObject.parse(bytes);
         Room room = Room.fromJson(
                 json.object("room").orElseThrow(() -> new MalformedException("json", "field room is missing")));
         List<Member> members = new ArrayList<>();
         SortedMap<Endpoint, String> joiners = new TreeMap<>();
         for (String line : json.strings("members")) {
-            MemberLine member = MemberLine.parse(line, interned);
+            MemberLine member = MemberLine.parse(line);
             members.add(member.member());
             member.keySet().ifPresent(set -> joiners.put(member.member().endpoint(), set));
         }
-        joiners.putAll(KeySets.parseJoiners(json.strings("left"), interned));
+        joiners.putAll(KeySets.parseJoiners(json.strings("left")));
         RoomRecord record = new RoomRecord(
                 RoomState.of(room, revision, members, ChainHeadJson.read(json)),
                 json.requiredLong("version"),
@@ -202,7 +200,7 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
                     + " bytes, and a message holds at most " + LARGEST);
         }
         try {
-            if (fromJson(bytes, revision(), UnaryOperator.identity()).equals(this)) {
+            if (fromJson(bytes, revision()).equals(this)) {
                 return bytes;
             }
         } catch (MalformedException e) {

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,7 @@ final class ChangeTail {
         long newest = readers.read(session -> session.number(NEWEST));
         Subscription subscription = new Subscription();
         subscription.position = Math.min(newest, after.orElse(newest));
-        subscription.listener.add(listener, after, List.of());
+        subscription.listener.add(listener, after, Stream.empty());
         subscription.listener.limitTo(newest);
         subscriptions.add(subscription);
     }

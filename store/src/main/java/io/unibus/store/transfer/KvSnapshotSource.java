@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.UnaryOperator;
 
 /**
  * A consistent snapshot of the buckets, taken between two read barriers with no change in between. Contains only the
@@ -159,8 +158,7 @@ public final class KvSnapshotSource implements SnapshotSource {
     }
 
     static RoomRecord room(SpillSorter.Row row) {
-        return SnapshotRows.decoded(
-                Bucket.ROOMS, row, () -> RoomRecord.fromJson(row.value(), row.revision(), UnaryOperator.identity()));
+        return SnapshotRows.decoded(Bucket.ROOMS, row, () -> RoomRecord.fromJson(row.value(), row.revision()));
     }
 
     private static UserRecord user(SpillSorter.Row row) {

@@ -3,15 +3,19 @@ package io.unibus.store.jetstream;
 import static io.unibus.store.StoreFixtures.encryptedRoom;
 import static io.unibus.store.StoreFixtures.endpoint;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.PageRequest;
+import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.BucketEntry;
 import io.unibus.store.records.BucketKeys;
 import io.unibus.store.records.RoomRecord;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -89,6 +93,31 @@ final class RoomViewTest {
         assertThat(view.roomsOf(ALICE, PageRequest.first(10)))
                 .extracting(MemberRoom::roomId)
                 .containsExactly(ONE);
+    }
+
+    @Test
+    void recordUnderTheKeyOfAnotherRoomGrantsNothing() {
+        byte[] record =
+                RoomRecord.created(encryptedRoom(ONE, ALICE), "change", "set").toVerifiedJson();
+        view.apply(new BucketEntry(BucketKeys.room(TWO), record, 1, false, Instant.EPOCH));
+
+        assertThatThrownBy(() -> view.state(TWO)).isInstanceOf(StoreException.class);
+        assertThat(view.state(ONE)).isEmpty();
+    }
+
+    @Test
+    void checklistNamesTheMembershipsThatWereNotSeen() {
+        apply(1, ONE);
+        apply(2, TWO);
+        MembershipChecklist checklist = new MembershipChecklist(view.all());
+        checklist.markSeen(new BucketKeys.OfMember(TWO, ALICE));
+        checklist.markSeen(new BucketKeys.OfMember(ONE, endpoint(2)));
+        checklist.markSeen(new BucketKeys.OfMember(new RoomId("absent"), ALICE));
+
+        List<BucketKeys.OfMember> unseen = new ArrayList<>();
+        checklist.forEachUnseen(unseen::add);
+
+        assertThat(unseen).containsExactly(new BucketKeys.OfMember(ONE, ALICE));
     }
 
     private void apply(long revision, RoomId room) {

@@ -69,7 +69,8 @@ class BucketFollowerIT {
                     new Lossy(new JetStreamRepublishSubscription(connections, BUCKET), isLost),
                     reader,
                     reader,
-                    recorder));
+                    recorder,
+                    HeapLimit.watch()));
             barrier = closers.add(new QuorumReadBarrier(
                     BUCKET,
                     follower,

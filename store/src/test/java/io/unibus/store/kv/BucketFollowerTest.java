@@ -25,7 +25,8 @@ class BucketFollowerTest {
 
     private final FakeStream stream = new FakeStream();
     private final Recorder recorder = new Recorder();
-    private final BucketFollower follower = new BucketFollower(Bucket.ROOMS, stream, stream, stream, recorder);
+    private final BucketFollower follower =
+            new BucketFollower(Bucket.ROOMS, stream, stream, stream, recorder, HeapLimit.watch());
 
     /** A stream with history 1, the entries that a replica has of it, and the session with a server. */
     private static class FakeStream implements RepublishSubscription, BucketReader, StreamInspection {
@@ -328,7 +329,8 @@ class BucketFollowerTest {
             }
         };
         replacing.replica.putAll(stream.replica);
-        BucketFollower other = new BucketFollower(Bucket.ROOMS, replacing, replacing, replacing, recorder);
+        BucketFollower other =
+                new BucketFollower(Bucket.ROOMS, replacing, replacing, replacing, recorder, HeapLimit.watch());
         assertThat(other.repair()).isFalse();
         replacing.replica.clear();
         replacing.replica.put(1L, entry(1, "new", "1"));

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -141,7 +140,7 @@ final class RecordsTest {
     }
 
     private static void assertMalformedRecord(String json) {
-        assertMalformed(() -> RoomRecord.fromJson(json.getBytes(StandardCharsets.UTF_8), 1, UnaryOperator.identity()));
+        assertMalformed(() -> RoomRecord.fromJson(json.getBytes(StandardCharsets.UTF_8), 1));
     }
 
     @Test
@@ -160,23 +159,23 @@ final class RecordsTest {
     }
 
     private static RoomRecord read(RoomRecord record) {
-        return RoomRecord.fromJson(record.toVerifiedJson(), record.revision(), UnaryOperator.identity());
+        return RoomRecord.fromJson(record.toVerifiedJson(), record.revision());
     }
 
     @Test
     void memberTakesLittleMoreThanItsKey() {
         Member member = new Member(ALICE, MemberRole.OWNER, NOW);
         MemberLine line = new MemberLine(member, Optional.empty());
-        assertThat(MemberLine.parse(line.text(), UnaryOperator.identity())).isEqualTo(line);
+        assertThat(MemberLine.parse(line.text())).isEqualTo(line);
         assertThat(line.text()).hasSize(52);
         MemberLine joiner = new MemberLine(new Member(BOB, MemberRole.MEMBER, NOW), Optional.of("a-set_01"));
-        assertThat(MemberLine.parse(joiner.text(), UnaryOperator.identity())).isEqualTo(joiner);
+        assertThat(MemberLine.parse(joiner.text())).isEqualTo(joiner);
         assertThat(joiner.text()).hasSize(61);
         String text = line.text();
-        assertMalformed(() -> MemberLine.parse(text.substring(0, 43), UnaryOperator.identity()));
-        assertMalformed(() -> MemberLine.parse(text.replaceAll("o(........)$", "x$1"), UnaryOperator.identity()));
-        assertMalformed(() -> MemberLine.parse("?" + text.substring(1), UnaryOperator.identity()));
-        assertMalformed(() -> MemberLine.parse(text + "zzzzzzzzz", UnaryOperator.identity()));
+        assertMalformed(() -> MemberLine.parse(text.substring(0, 43)));
+        assertMalformed(() -> MemberLine.parse(text.replaceAll("o(........)$", "x$1")));
+        assertMalformed(() -> MemberLine.parse("?" + text.substring(1)));
+        assertMalformed(() -> MemberLine.parse(text + "zzzzzzzzz"));
     }
 
     @Test
@@ -230,7 +229,7 @@ final class RecordsTest {
                         + "\"updated_at\":\"2026-11-21T00:00:00Z\"},\"version\":1,\"recent\":[],\"members_seq\":0,"
                         + "\"joined\":[],\"left\":[]}")
                 .getBytes(StandardCharsets.UTF_8);
-        assertMalformed(() -> RoomRecord.fromJson(earlier, 1, UnaryOperator.identity()));
+        assertMalformed(() -> RoomRecord.fromJson(earlier, 1));
     }
 
     @Test

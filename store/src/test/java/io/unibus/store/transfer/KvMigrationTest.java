@@ -55,7 +55,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -155,8 +154,7 @@ final class KvMigrationTest {
             JetStreamStore store = stores.open();
             InMemoryStores.reconcile(store);
             assertThat(manifest(buckets)).isEqualTo(manifest(after));
-            RoomRecord record =
-                    RoomRecord.fromJson(value(Bucket.ROOMS, BucketKeys.room(TEAM)), 1, UnaryOperator.identity());
+            RoomRecord record = RoomRecord.fromJson(value(Bucket.ROOMS, BucketKeys.room(TEAM)), 1);
             assertThat(record.version()).isEqualTo(2);
             Projections.assertRight(
                     buckets,
