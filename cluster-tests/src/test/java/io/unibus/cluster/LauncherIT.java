@@ -40,8 +40,8 @@ final class LauncherIT {
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path lib = Files.createDirectory(directory.resolve("lib"));
         jar = Files.createFile(lib.resolve("unibus.jar"));
-        String ofPath = output("sh", "-c", "readlink -f \"$0\" | cksum | cut -d ' ' -f 1", java.toString());
-        Files.writeString(lib.resolve("unibus-" + ofPath.strip() + "-.jsa"), "class data");
+        Files.writeString(
+                lib.resolve("unibus-" + checksumOfPath(java) + "-" + checksumOfPath(jar) + ".jsa"), "class data");
         setMode("rwxr-xr-x");
     }
 
@@ -52,6 +52,19 @@ final class LauncherIT {
             setMode(open);
             assertThat(launch(jar)).contains("-jar " + jar + " version").doesNotContain("SharedArchiveFile");
         }
+    }
+
+    private String checksumOfPath(Path file) throws IOException {
+        return output("sh", "-c", "readlink -f \"$0\" | cksum | cut -d ' ' -f 1", file.toString())
+                .strip();
+    }
+
+    @Test
+    void classDataOfAJarThatWasMovedCountsAsMissing() throws IOException {
+        Path moved =
+                Files.move(directory.resolve("lib"), directory.resolve("moved")).resolve("unibus.jar");
+
+        assertThat(launch(moved)).contains("-jar " + moved).doesNotContain("SharedArchiveFile");
     }
 
     @Test
