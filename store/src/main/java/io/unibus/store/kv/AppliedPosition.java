@@ -16,6 +16,9 @@ interface AppliedPosition {
     /** Returns whether the view has neither been repaired since that version, nor needs a repair. */
     boolean isValid(ViewVersion version);
 
+    /** Returns the last revision that the view has applied. */
+    long applied();
+
     /** Completes when the view has applied a revision; fails when the bucket is rebuilt or the follower is closed. */
     CompletableFuture<Void> awaitApplied(long revision);
 
@@ -50,6 +53,11 @@ interface AppliedPosition {
         @Override
         public CompletableFuture<Void> awaitApplied(long revision) {
             return CompletableFuture.allOf();
+        }
+
+        @Override
+        public long applied() {
+            return 0;
         }
 
         @Override

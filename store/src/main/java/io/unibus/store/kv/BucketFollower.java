@@ -56,7 +56,10 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
     private final EntryBuffer buffered = new EntryBuffer();
     private final TreeMap<Long, CompletableFuture<Void>> awaited = new TreeMap<>();
     private CompletableFuture<Void> repaired = new CompletableFuture<>();
-    private long applied;
+
+    /** Written under the lock. */
+    private volatile long applied;
+
     private Instant appliedTime = Instant.MIN;
     /** The latest time of all applied entries: after a change of leader, a later entry may have an earlier time. */
     private Instant newestTime = Instant.MIN;
@@ -104,14 +107,9 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
         worker.start();
     }
 
-    /** Returns the last revision that was passed to the listener. */
-    long applied() {
-        lock.lock();
-        try {
-            return applied;
-        } finally {
-            lock.unlock();
-        }
+    @Override
+    public long applied() {
+        return applied;
     }
 
     /** Returns the number of repairs so far, the initial read included. */

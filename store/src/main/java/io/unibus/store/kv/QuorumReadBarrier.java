@@ -171,12 +171,8 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
 
     @Override
     public void awaitApplied(long revision) {
-        CompletableFuture<Void> reached = applied.awaitApplied(revision);
         try {
-            if (!isReachedWithin(FETCH_DELAY, reached)) {
-                applied.fetch(revision);
-                reached.get(limits.operation().toNanos(), TimeUnit.NANOSECONDS);
-            }
+            awaitAppliedOrFetch(revision).get(limits.operation().toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw unconfirmed("interrupted", e);
@@ -184,16 +180,6 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
             throw unconfirmed("the view did not reach revision " + revision + " in time", e);
         } catch (ExecutionException e) {
             throw unconfirmed(String.valueOf(e.getCause()), e);
-        }
-    }
-
-    private static boolean isReachedWithin(Duration limit, CompletableFuture<Void> reached)
-            throws InterruptedException, ExecutionException {
-        try {
-            reached.get(limit.toNanos(), TimeUnit.NANOSECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
         }
     }
 
@@ -346,13 +332,27 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
     private CompletableFuture<Void> awaitAppliedOrFetch(long revision) {
         CompletableFuture<Void> reached = applied.awaitApplied(revision);
         if (!reached.isDone()) {
-            timer.after(FETCH_DELAY, () -> {
-                if (!reached.isDone()) {
-                    applied.fetch(revision);
-                }
-            });
+            fetchWhenStalled(revision, reached);
         }
         return reached;
+    }
+
+    /**
+     * Fetches a revision once the view stands still before it. A view that advances is only behind, as on a busy host, and a
+     * repair would stop all reads and add to the load.
+     */
+    private void fetchWhenStalled(long revision, CompletableFuture<Void> reached) {
+        long before = applied.applied();
+        timer.after(FETCH_DELAY, () -> {
+            if (reached.isDone()) {
+                return;
+            }
+            if (applied.applied() > before) {
+                fetchWhenStalled(revision, reached);
+            } else {
+                applied.fetch(revision);
+            }
+        });
     }
 
     private void confirmed(Attempt attempt, TimedConfirmation confirmation) {

@@ -90,6 +90,11 @@ class QuorumReadBarrierTest {
         }
 
         @Override
+        public long applied() {
+            return applied;
+        }
+
+        @Override
         public void fetch(long revision) {
             fetches++;
         }
@@ -154,6 +159,25 @@ class QuorumReadBarrierTest {
                                 failure instanceof java.util.concurrent.CompletionException e ? e.getCause() : failure)
                         .join())
                 .isInstanceOf(QuorumUnconfirmedException.class);
+    }
+
+    @Test
+    void viewThatIsBehindIsRepairedOnlyWhenItStandsStill() {
+        tail.holdsBack = true;
+        puts.revision = 100;
+        CompletableFuture<ReadBarrier.Confirmation> asked =
+                barrier(Duration.ZERO).boundedStale();
+        puts.acknowledge();
+
+        for (int i = 0; i < 3; i++) {
+            tail.applied++;
+            clock.pass(Duration.ofMillis(50));
+        }
+        assertThat(tail.fetches).isZero();
+
+        clock.pass(Duration.ofMillis(50));
+        assertThat(tail.fetches).isOne();
+        assertThat(asked).isNotDone();
     }
 
     @Test
