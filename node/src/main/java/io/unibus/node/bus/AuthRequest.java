@@ -7,11 +7,11 @@ import io.nats.client.support.JsonValueUtils;
 import io.nats.client.support.JwtUtils;
 import io.unibus.node.control.DenialReason;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.EndpointSignatures;
 import io.unibus.protocol.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
-import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,8 +109,7 @@ record AuthRequest(
             return false;
         }
         byte[] message = nonce.getBytes(StandardCharsets.US_ASCII);
-        return bytes.length == Ed25519.SIGNATURE_SIZE
-                && Ed25519.verify(bytes, 0, endpoint.publicKey(), 0, message, 0, message.length);
+        return EndpointSignatures.isValid(endpoint, message, bytes);
     }
 
     /** Returns the connection only: the other fields may contain a password. */

@@ -4,6 +4,7 @@ import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.DenialReason;
 import io.unibus.protocol.ContentDigest;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.EndpointSignatures;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RequestSignature;
 import io.unibus.protocol.SignedRequest;
@@ -12,7 +13,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.function.LongSupplier;
-import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
  * Verifies the signatures of requests: RFC 9421 in the profile of {@link RequestSignature}. Cheap checks come first, to
@@ -105,8 +105,7 @@ final class SignatureVerifier {
      * @throws InvalidSignatureException when the signature is wrong
      */
     void verify(RouteRequest request, Claim claim) {
-        byte[] key = claim.endpoint().publicKey();
-        if (!Ed25519.verify(claim.signature, 0, key, 0, claim.base, 0, claim.base.length)) {
+        if (!EndpointSignatures.isValid(claim.endpoint(), claim.base, claim.signature)) {
             SignedRequest parts = request.signedParts();
             throw new InvalidSignatureException(
                     DenialReason.SIGNATURE_WRONG,

@@ -1,10 +1,10 @@
 package io.unibus.protocol.chain;
 
 import io.unibus.protocol.EncodedLink;
+import io.unibus.protocol.EndpointSignatures;
 import io.unibus.protocol.EndpointSigner;
 import io.unibus.protocol.MalformedException;
 import java.util.Arrays;
-import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
  * One signed change of an encrypted room: its creation, an invitation, a removal, a departure, a rekey, or several of
@@ -110,8 +110,8 @@ public final class RoomLink {
 
     /** Returns whether the author's signature is valid: pure Ed25519 (RFC 8032, section 5.1.7). */
     boolean isSignedByAuthor() {
-        byte[] key = content.author().publicKey();
-        return Ed25519.verify(bytes, signedLength + 2, key, 0, bytes, 0, signedLength);
+        byte[] signature = Arrays.copyOfRange(bytes, signedLength + 2, bytes.length);
+        return EndpointSignatures.isValid(content.author(), Arrays.copyOf(bytes, signedLength), signature);
     }
 
     private static MalformedException malformed(String reason) {
