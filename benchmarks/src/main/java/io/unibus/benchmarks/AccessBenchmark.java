@@ -42,6 +42,8 @@ final class AccessBenchmark {
     private static final int READS = 10_000;
 
     private static final int LOGINS = 2_000;
+    private static final int TIMED_LOGINS = 200;
+    private static final List<Integer> ROOM_COUNTS = List.of(1, 100, 1_000);
     /** The number of logins before the measurement: the first thousands are slow, while Java compiles. */
     private static final int FIRST_LOGINS = 10_000;
     /** About the size of a room in JSON. */
@@ -101,6 +103,25 @@ final class AccessBenchmark {
                         "bare nats-server",
                         baseline.logins());
             }
+            if (mode.equals("enforce")) {
+                measureLoginsByRooms(node, reader);
+            }
+        }
+    }
+
+    /** Measures logins of a member of more and more rooms, each of which the answer to the login names. */
+    private void measureLoginsByRooms(NodeUnderTest node, Identity member) throws Exception {
+        ControlPlaneClient control = ControlPlaneClient.of(node.url(), member);
+        int rooms = 1;
+        for (int wanted : ROOM_COUNTS) {
+            for (; rooms < wanted; rooms++) {
+                control.createRoom(CreateRoomRequest.unencrypted(Optional.empty(), Optional.empty()));
+            }
+            OperationTimes times = new OperationTimes();
+            for (int i = 0; i < TIMED_LOGINS; i++) {
+                times.time(() -> BusLogin.logInAndOut(node.bus(), member));
+            }
+            run.report().add("enforce, login, rooms: " + rooms, MeasureUnit.MILLIS, times.p50());
         }
     }
 

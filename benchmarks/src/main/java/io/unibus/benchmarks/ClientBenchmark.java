@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the client library and plain jnats alternately on the same node: messages per second from one peer to
@@ -51,8 +52,30 @@ final class ClientBenchmark {
         private final Consumer<byte[]> publish;
         private final AtomicLong received = new AtomicLong();
 
+        /** Gets the time of arrival of the message that is under way alone. */
+        private volatile @Nullable CompletableFuture<Long> arrival;
+
         MessagePath(Consumer<byte[]> publish) {
             this.publish = publish;
+        }
+
+        void arrived() {
+            CompletableFuture<Long> awaited = arrival;
+            received.incrementAndGet();
+            if (awaited != null) {
+                awaited.complete(System.nanoTime());
+            }
+        }
+
+        /** Sends a message, and returns the nanoseconds until its handler ran. Does not poll, which would take a processor from it. */
+        long sendAlone(byte[] data) throws Exception {
+            CompletableFuture<Long> awaited = new CompletableFuture<>();
+            arrival = awaited;
+            long begin = System.nanoTime();
+            publish.accept(data);
+            long end = awaited.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            arrival = null;
+            return end - begin;
         }
 
         void awaitReceived(long count) throws IOException {
@@ -96,7 +119,7 @@ final class ClientBenchmark {
     private static MessagePath raw(Connection sender, Connection receiver, String published, String heard)
             throws Exception {
         MessagePath path = new MessagePath(data -> sender.publish(published, data));
-        Dispatcher dispatcher = receiver.createDispatcher(message -> path.received.incrementAndGet());
+        Dispatcher dispatcher = receiver.createDispatcher(message -> path.arrived());
         dispatcher.setPendingLimits(-1, -1);
         dispatcher.subscribe(heard);
         receiver.flush(LIMIT);
@@ -109,7 +132,7 @@ final class ClientBenchmark {
         MessagePath path = new MessagePath(data -> {
             var unused = room.publish(MessageType.BYTES, data);
         });
-        receiver.room(room.id()).subscribe(message -> path.received.incrementAndGet());
+        receiver.room(room.id()).subscribe(message -> path.arrived());
         return path;
     }
 
@@ -132,7 +155,7 @@ final class ClientBenchmark {
         });
     }
 
-    private void warmUp(MessagePath raw, MessagePath room) throws IOException {
+    private void warmUp(MessagePath raw, MessagePath room) throws Exception {
         run.say("warm-up");
         for (int sent = 0; sent < WARM_UP_FRAMES; sent += ALONE) {
             var unused = aloneMicros(raw) + aloneMicros(room);
@@ -163,15 +186,11 @@ final class ClientBenchmark {
     }
 
     /** Returns the median latency of messages that are sent one at a time. */
-    private double aloneMicros(MessagePath path) throws IOException {
+    private double aloneMicros(MessagePath path) throws Exception {
         byte[] data = new byte[SIZES[0]];
         List<Double> micros = new ArrayList<>();
         for (int i = 0; i < ALONE; i++) {
-            long before = path.received.get();
-            long begin = System.nanoTime();
-            path.publish.accept(data);
-            path.awaitReceived(before + 1);
-            micros.add((System.nanoTime() - begin) / 1e3);
+            micros.add(path.sendAlone(data) / 1e3);
         }
         return Stats.of(micros).median();
     }

@@ -1,12 +1,13 @@
 package io.unibus.benchmarks;
 
+import io.nats.client.Connection;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Three packaged nodes, started through {@code bin/unibus-cluster} in a directory of their own. The creator closes it. */
-final class ClusterUnderTest implements AutoCloseable {
+final class ClusterUnderTest implements RunningBus {
     private final Path script;
     private final Path directory;
     private final String network = newNetwork();
@@ -37,24 +38,24 @@ final class ClusterUnderTest implements AutoCloseable {
         return "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255);
     }
 
-    /** Returns the time from the start of the script until its end. */
-    double millisUntilReady() {
+    @Override
+    public double millisUntilReady() {
         return millisUntilReady;
     }
 
-    /** Returns the URL of node 1 to 3. */
-    URI url(int node) {
-        return URI.create("http://" + network + "." + node + ":8420");
+    @Override
+    public URI url() {
+        return URI.create("http://" + network + ".1:8420");
     }
 
-    /** Returns the address for clients of the NATS server of node 1 to 3. */
-    String natsAddress(int node) {
-        return network + "." + node + ":4222";
+    @Override
+    public Path data() {
+        return directory.resolve("node1/data");
     }
 
-    /** Returns the file with the key of the cluster. */
-    Path clusterKey() {
-        return directory.resolve("cluster.key");
+    @Override
+    public Connection connectToBuckets() throws Exception {
+        return ControlLogin.connect(network + ".1:4222", directory.resolve("cluster.key"));
     }
 
     private void run(String command) throws IOException, InterruptedException {

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Measures how start, memory and latency of a single node depend on the number of memberships in its store, which grows
+ * Measures how start, memory and latency of a node depend on the number of memberships in its store, which grows
  * by factors of ten. The baseline is the smallest store.
  */
 final class GrowthBenchmark {
@@ -26,27 +26,40 @@ final class GrowthBenchmark {
             SyntheticControlPlane.endpoint(SyntheticControlPlane.MEMBERS - 1).nkey();
 
     private final BenchmarkRun run;
-    private final String store;
+    private final Deployment store;
 
-    private GrowthBenchmark(BenchmarkRun run, String store) {
+    private enum Deployment {
+        SQLITE("SQLite"),
+        KV("KV, one node"),
+        CLUSTER("three nodes");
+
+        private final String text;
+
+        Deployment(String text) {
+            this.text = text;
+        }
+    }
+
+    private GrowthBenchmark(BenchmarkRun run, Deployment store) {
         this.run = run;
         this.store = store;
     }
 
     static void run(BenchmarkRun run) throws Exception {
-        new GrowthBenchmark(run, "sqlite").measure();
-        new GrowthBenchmark(run, "kv").measure();
+        for (Deployment store : Deployment.values()) {
+            new GrowthBenchmark(run, store).measure();
+        }
     }
 
     private void measure() throws Exception {
         Map<Integer, Path> directories = new LinkedHashMap<>();
         for (int size = SMALLEST; size <= run.options().memberships(); size *= FACTOR) {
-            run.say(String.format(Locale.ROOT, "%s: writes %,d memberships", store, size));
+            run.say(String.format(Locale.ROOT, "%s: writes %,d memberships", store.text, size));
             Path directory = run.scratch().child(store + "-" + size);
             fill(directory, SyntheticControlPlane.ofMemberships(size));
             directories.put(size, directory);
         }
-        run.eachRound(store, round -> {
+        run.eachRound(store.text, round -> {
             Map<Figure, Double> smallest = new LinkedHashMap<>();
             for (Map.Entry<Integer, Path> each : directories.entrySet()) {
                 Map<Figure, Double> figures = measure(each.getValue());
@@ -75,8 +88,7 @@ final class GrowthBenchmark {
     }
 
     private void add(int size, Figure figure, double value, Map<Figure, Double> smallest) {
-        String what = String.format(
-                Locale.ROOT, "%s, %,d: %s", store.equals("kv") ? "KV, one node" : "SQLite", size, figure.text);
+        String what = String.format(Locale.ROOT, "%s, %,d: %s", store.text, size, figure.text);
         Double baseline = smallest.get(figure);
         if (baseline == null) {
             run.report().add(what, figure.unit, value);
@@ -85,13 +97,19 @@ final class GrowthBenchmark {
         }
     }
 
-    private NodeUnderTest start(Path directory) throws Exception {
-        return NodeUnderTest.start(run.root(), directory, "--store", store);
+    private RunningBus start(Path directory) throws Exception {
+        return switch (store) {
+            case SQLITE -> NodeUnderTest.start(run.root(), directory);
+            case KV -> NodeUnderTest.start(run.root(), directory, "--store", "kv");
+            case CLUSTER -> ClusterUnderTest.start(run.root(), directory);
+        };
     }
 
     private void fill(Path directory, SyntheticControlPlane source) throws Exception {
-        boolean isKv = store.equals("kv");
-        start(directory).close(); // creates the data directory
+        boolean isKv = store != Deployment.SQLITE;
+        if (!isKv) {
+            start(directory).close(); // creates the data directory
+        }
         Path database = isKv ? directory.resolve("source.db") : directory.resolve("data/unibus.db");
         try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, PATIENCE)) {
             target.importFrom(source, ProgressListener.NONE);
@@ -102,9 +120,8 @@ final class GrowthBenchmark {
     }
 
     private void fillBuckets(Path directory, SqliteSnapshotTarget source) throws Exception {
-        try (NodeUnderTest node = start(directory)) {
-            Connection connection =
-                    ControlLogin.connect(node.bus().getAuthority(), node.data().resolve("cluster.key"));
+        try (RunningBus node = start(directory)) {
+            Connection connection = node.connectToBuckets();
             try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, PATIENCE);
                     SnapshotSource snapshot = source.snapshot()) {
                 target.importFrom(snapshot, ProgressListener.NONE);
@@ -116,9 +133,9 @@ final class GrowthBenchmark {
 
     private Map<Figure, Double> measure(Path directory) throws Exception {
         Map<Figure, Double> figures = new LinkedHashMap<>();
-        try (NodeUnderTest node = start(directory);
+        try (RunningBus node = start(directory);
                 HttpCaller caller = new HttpCaller(node.url(), CALLER)) {
-            figures.put(Figure.START, node.millisUntilReadyLine());
+            figures.put(Figure.START, node.millisUntilReady());
             OperationTimes times = new OperationTimes();
             times.time(() -> caller.get(room(0)));
             figures.put(Figure.FIRST_ANSWER, times.p50());
@@ -133,8 +150,9 @@ final class GrowthBenchmark {
                 times.time(() -> caller.post("/rooms", "{\"policy\":{\"encrypted\":false}}"));
             }
             figures.put(Figure.WRITE, times.p50());
-            Map<String, Double> resident = node.residentMemory();
-            figures.put(Figure.HEAP, node.liveHeap());
+            NodeMemory memory = new NodeMemory(node.data());
+            Map<String, Double> resident = memory.residentMemory();
+            figures.put(Figure.HEAP, memory.liveHeap());
             figures.put(Figure.JAVA, resident.getOrDefault("Java", Double.NaN));
             figures.put(Figure.NATS, resident.getOrDefault("nats-server", Double.NaN));
         }

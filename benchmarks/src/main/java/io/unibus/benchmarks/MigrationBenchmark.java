@@ -6,6 +6,7 @@ import io.nats.client.PublishOptions;
 import io.unibus.store.kv.Servers;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.ProgressListener.Step;
 import io.unibus.store.snapshot.SnapshotCursor;
 import io.unibus.store.snapshot.SnapshotRecord;
 import io.unibus.store.sqlite.SqliteSnapshotTarget;
@@ -54,7 +55,18 @@ final class MigrationBenchmark {
         try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, PATIENCE)) {
             target.importFrom(source, ProgressListener.NONE);
         }
-        run.report().add("import into SQLite, records", MeasureUnit.PER_SECOND, source.count() / seconds(begun));
+        double imported = source.count() / seconds(begun);
+        begun = System.nanoTime();
+        try (RawSqlite raw = new RawSqlite(scratch.path().resolve("raw.db"))) {
+            raw.insertBatched(source.count());
+        }
+        run.report()
+                .compare(
+                        "import into SQLite, records",
+                        MeasureUnit.PER_SECOND,
+                        imported,
+                        "bare batched inserts",
+                        source.count() / seconds(begun));
         double migrated = onServers(scratch.child("migrated"), connection -> migrate(database, connection));
         double put = onServers(scratch.child("raw"), this::putRaw);
         run.report()

@@ -1,5 +1,6 @@
 package io.unibus.benchmarks;
 
+import io.nats.client.Connection;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -14,25 +15,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** A packaged node, started through {@code bin/unibus} in a directory of its own. The creator closes it. */
-final class NodeUnderTest implements AutoCloseable {
+final class NodeUnderTest implements RunningBus {
     private static final Pattern READY = Pattern.compile("node ready http=(\\S+) nats=(\\S+) .* in=([0-9.]+)s");
     private static final Pattern SHARES = Pattern.compile("start took \\d+ ms: (.*)");
     private static final Pattern SHARE = Pattern.compile("([\\w-]+) (\\d+)");
-    private static final Pattern CHILD = Pattern.compile("\"child_pid\":(\\d+)");
-    private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
-    private static final Pattern RSS = Pattern.compile("(?m)^VmRSS:\\s+(\\d+) kB");
 
     private final ChildProcess process;
     private final Path data;
     private final Path log;
-    private final double millisUntilReadyLine;
+    private final double millisUntilReady;
     private final Matcher ready;
 
-    private NodeUnderTest(ChildProcess process, Path data, Path log, double millisUntilReadyLine, Matcher ready) {
+    private NodeUnderTest(ChildProcess process, Path data, Path log, double millisUntilReady, Matcher ready) {
         this.process = process;
         this.data = data;
         this.log = log;
-        this.millisUntilReadyLine = millisUntilReadyLine;
+        this.millisUntilReady = millisUntilReady;
         this.ready = ready;
     }
 
@@ -64,7 +62,8 @@ final class NodeUnderTest implements AutoCloseable {
         throw process.failure("did not become ready");
     }
 
-    URI url() {
+    @Override
+    public URI url() {
         return URI.create(ready.group(1));
     }
 
@@ -73,13 +72,19 @@ final class NodeUnderTest implements AutoCloseable {
         return URI.create(ready.group(2));
     }
 
-    Path data() {
+    @Override
+    public Connection connectToBuckets() throws Exception {
+        return ControlLogin.connect(bus().getAuthority(), data.resolve("cluster.key"));
+    }
+
+    @Override
+    public Path data() {
         return data;
     }
 
-    /** Returns the time from the start of the launcher until the node's ready line was read. */
-    double millisUntilReadyLine() {
-        return millisUntilReadyLine;
+    @Override
+    public double millisUntilReady() {
+        return millisUntilReady;
     }
 
     /** Returns the time from the start of the JVM until the node was ready, as the node measured it. */
@@ -98,44 +103,6 @@ final class NodeUnderTest implements AutoCloseable {
             }
         }
         return shares;
-    }
-
-    /** Returns the resident memory of the Java process and of its child, by name, in MiB. */
-    Map<String, Double> residentMemory() throws IOException {
-        Matcher child = CHILD.matcher(Files.readString(data.resolve("node.json")));
-        if (!child.find()) {
-            throw new IOException("node.json names no child");
-        }
-        Map<String, Double> memory = new LinkedHashMap<>();
-        memory.put("Java", mebibytes(process.process().pid()));
-        memory.put("nats-server", mebibytes(Long.parseLong(child.group(1))));
-        return memory;
-    }
-
-    /** Returns the MiB of the node's heap that are in use after a garbage collection, which this causes. */
-    double liveHeap() throws IOException, InterruptedException {
-        Path output = log.resolveSibling("heap.out");
-        try (ChildProcess jcmd = ChildProcess.start(new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin/jcmd").toString(),
-                        Long.toString(process.process().pid()),
-                        "GC.class_histogram")
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile()))) {
-            jcmd.awaitSuccess();
-        }
-        Matcher total = TOTAL.matcher(Files.readString(output));
-        if (!total.find()) {
-            throw new IOException(output + " has no total");
-        }
-        return Double.parseDouble(total.group(1)) / (1 << 20);
-    }
-
-    private static double mebibytes(long pid) throws IOException {
-        Matcher resident = RSS.matcher(Files.readString(Path.of("/proc", Long.toString(pid), "status")));
-        if (!resident.find()) {
-            throw new IOException("process " + pid + " has no resident memory");
-        }
-        return Double.parseDouble(resident.group(1)) / 1024;
     }
 
     @Override

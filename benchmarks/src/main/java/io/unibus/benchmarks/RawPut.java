@@ -8,6 +8,9 @@ import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.StorageType;
 import java.io.IOException;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The baseline for a change of a room: one put of {@value #BYTES} bytes to a separate bucket with three replicas. */
@@ -16,6 +19,7 @@ final class RawPut {
     private static final int REPLICAS = 3;
     private static final int ATTEMPTS = 30;
     private static final long PAUSE_MILLIS = 200;
+    private static final long LIMIT_SECONDS = 30;
 
     private final JetStream stream;
     private final String bucket;
@@ -60,6 +64,25 @@ final class RawPut {
 
     /** Writes a new key, and returns when a quorum has stored it. */
     void write() throws IOException, JetStreamApiException {
-        var unused = stream.publish("$KV." + bucket + ".written-" + number.incrementAndGet(), new byte[BYTES]);
+        var unused = stream.publish(nextSubject(), new byte[BYTES]);
+    }
+
+    /** Writes some new keys at once, and then one more: the least that a change with sealed keys has to wait for. */
+    void writeAfter(int keys) throws Exception {
+        CompletableFuture<?>[] puts = new CompletableFuture<?>[keys];
+        Arrays.setAll(puts, unused -> stream.publishAsync(nextSubject(), new byte[BYTES]));
+        CompletableFuture.allOf(puts).get(LIMIT_SECONDS, TimeUnit.SECONDS);
+        write();
+    }
+
+    private String nextSubject() {
+        return "$KV." + bucket + ".written-" + number.incrementAndGet();
+    }
+
+    /** Returns the baseline for a change that comes with some sealed keys. */
+    RoomChanges.Baseline baseline(int keys) {
+        return keys == 0
+                ? new RoomChanges.Baseline("raw put", this::write)
+                : new RoomChanges.Baseline("raw puts: " + keys + " at once, then one", () -> writeAfter(keys));
     }
 }

@@ -13,6 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * {@code synchronous=FULL}, on one connection like in the node.
  */
 final class RawSqlite implements AutoCloseable {
+    private static final int RECORD_BYTES = 160;
+    private static final int BATCH_ROWS = 1_000;
+
     private final Connection connection;
     private final AtomicLong number = new AtomicLong();
     private final Statement statement;
@@ -51,6 +54,24 @@ final class RawSqlite implements AutoCloseable {
         member.executeUpdate();
         mark.setLong(1, n);
         mark.executeUpdate();
+        statement.execute("COMMIT");
+    }
+
+    /** Inserts as many rows as an import of some records, of about their size, by batches in one transaction. */
+    synchronized void insertBatched(long rows) throws SQLException {
+        statement.execute("CREATE TABLE records (key TEXT PRIMARY KEY, value BLOB) WITHOUT ROWID");
+        statement.execute("BEGIN IMMEDIATE");
+        String prefix = "k".repeat(RECORD_BYTES / 2);
+        try (PreparedStatement insert = connection.prepareStatement("INSERT INTO records VALUES (?, ?)")) {
+            for (long row = 1; row <= rows; row++) {
+                insert.setString(1, prefix + row);
+                insert.setBytes(2, new byte[RECORD_BYTES / 2]);
+                insert.addBatch();
+                if (row % BATCH_ROWS == 0 || row == rows) {
+                    insert.executeBatch();
+                }
+            }
+        }
         statement.execute("COMMIT");
     }
 

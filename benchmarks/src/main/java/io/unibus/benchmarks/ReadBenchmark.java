@@ -29,7 +29,7 @@ final class ReadBenchmark {
         }
         try (ClusterUnderTest cluster =
                 ClusterUnderTest.start(run.root(), run.scratch().child("cluster"))) {
-            benchmark.measure("three nodes", cluster.url(1), 3);
+            benchmark.measure("three nodes", cluster.url(), 3);
         }
     }
 

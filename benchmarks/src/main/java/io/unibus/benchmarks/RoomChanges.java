@@ -27,8 +27,7 @@ final class RoomChanges {
     private final BenchmarkRun run;
     private final String name;
     private final HttpCaller caller;
-    private final String baseline;
-    private final Load.Operation write;
+    private final IntFunction<Baseline> baselines;
     private final int changes;
     private int nextRoom;
 
@@ -37,16 +36,18 @@ final class RoomChanges {
      *
      * @param name of the node's store
      * @param caller {@link SampleRooms#identity} 0
-     * @param baseline the name of {@code write}
+     * @param baselines returns the baseline of a rekey by its number of keys, and for 0 that of other changes
      */
-    RoomChanges(BenchmarkRun run, String name, HttpCaller caller, String baseline, Load.Operation write) {
+    RoomChanges(BenchmarkRun run, String name, HttpCaller caller, IntFunction<Baseline> baselines) {
         this.run = run;
         this.name = name;
         this.caller = caller;
-        this.baseline = baseline;
-        this.write = write;
+        this.baselines = baselines;
         this.changes = CHANGES_PER_SECOND * run.options().seconds();
     }
+
+    /** A write to what is underneath. */
+    record Baseline(String name, Load.Operation write) {}
 
     /** The request that makes one change. */
     record Request(String path, String body, int status) {}
@@ -96,24 +97,29 @@ final class RoomChanges {
         for (int number = 1; number < size; number++) {
             send(invitation(room.id(), room.invitation(SampleRooms.endpoint(number))));
         }
-        measure("POST /rooms/ID/rekey, " + size + " members", number -> rekey(room));
+        measure("POST /rooms/ID/rekey, " + size + " members", baselines.apply(size), number -> rekey(room));
     }
 
     private SignedRoom newRoom() {
         return SignedRoom.of(OWNER, nextRoom++);
     }
 
-    /** Measures some changes in each round, after as many to warm up. */
     private void measure(String what, IntFunction<Request> requests) throws Exception {
+        measure(what, baselines.apply(0), requests);
+    }
+
+    /** Measures some changes in each round, after as many to warm up. */
+    private void measure(String what, Baseline baseline, IntFunction<Request> requests) throws Exception {
         OperationTimes writes = new OperationTimes();
         OperationTimes sent = new OperationTimes();
         for (int number = 0; number < total(); number++) {
             Request request = requests.apply(number);
-            writes.time(write);
+            writes.time(baseline.write());
             sent.time(() -> send(request));
             if ((number + 1) % changes == 0) {
                 if (number >= changes) {
-                    run.report().compare(name + ", " + what, MeasureUnit.MILLIS, sent.p50(), baseline, writes.p50());
+                    run.report()
+                            .compare(name + ", " + what, MeasureUnit.MILLIS, sent.p50(), baseline.name(), writes.p50());
                 }
                 writes.clear();
                 sent.clear();

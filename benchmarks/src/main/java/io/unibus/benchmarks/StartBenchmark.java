@@ -21,14 +21,14 @@ final class StartBenchmark {
                 undertow = http.millisUntilReady();
             }
             try (NodeUnderTest node = NodeUnderTest.start(run.root(), sqlite)) {
-                run.report().compare("SQLite", MeasureUnit.MILLIS, node.millisUntilReadyLine(), UNDERTOW, undertow);
+                run.report().compare("SQLite", MeasureUnit.MILLIS, node.millisUntilReady(), UNDERTOW, undertow);
                 node.shares()
                         .forEach((part, millis) ->
                                 run.report().add("SQLite, of it " + part, MeasureUnit.MILLIS, millis));
             }
             double alone;
             try (NodeUnderTest node = NodeUnderTest.start(run.root(), kv, "--store", "kv")) {
-                alone = node.millisUntilReadyLine();
+                alone = node.millisUntilReady();
             }
             run.report().compare("KV, one node", MeasureUnit.MILLIS, alone, UNDERTOW, undertow);
             run.report().compare("KV, one node", MeasureUnit.MILLIS, alone, "etcd, one, empty", etcd(run, 1, round));

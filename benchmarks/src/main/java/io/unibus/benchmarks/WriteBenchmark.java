@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * Measures changes of rooms over HTTP: one after the other, each in turn with one write of what is underneath, and then
@@ -15,6 +16,7 @@ final class WriteBenchmark {
     private static final String CREATION = "{\"policy\":{\"encrypted\":false}}";
     private static final String CALLER = SampleRooms.endpoint(0).nkey();
     private static final int WARM_UP_CONNECTIONS = 16;
+    private static final int SETTLING_LOAD_SECONDS = 5;
     /** The length of the warm-up for each node, in loads: the nodes share the processors while Java compiles. */
     private static final int WARM_UP_LOADS = 5;
 
@@ -35,25 +37,26 @@ final class WriteBenchmark {
     private void measureSqlite() throws Exception {
         try (NodeUnderTest node = run.startNode("sqlite");
                 RawSqlite sqlite = new RawSqlite(run.scratch().path().resolve("raw.db"))) {
-            measure("SQLite", node.url(), "bare transaction", sqlite::write, 1);
+            measure("SQLite", node.url(), keys -> new RoomChanges.Baseline("bare transaction", sqlite::write), 1);
         }
     }
 
     private void measureCluster() throws Exception {
         try (ClusterUnderTest cluster =
                 ClusterUnderTest.start(run.root(), run.scratch().child("cluster"))) {
-            Connection connection = ControlLogin.connect(cluster.natsAddress(1), cluster.clusterKey());
+            Connection connection = cluster.connectToBuckets();
             try {
                 RawPut put = RawPut.create(connection, Bucket.ROOMS.bucketName());
-                measure("three nodes", cluster.url(1), "raw put", put::write, 3);
-                measureSettling(connection);
+                measure("three nodes", cluster.url(), put::baseline, 3);
+                measureSettling(connection, cluster.url());
             } finally {
                 UninterruptedStep.run(connection::close);
             }
         }
     }
 
-    private void measure(String name, URI node, String baseline, Load.Operation write, int members) throws Exception {
+    private void measure(String name, URI node, IntFunction<RoomChanges.Baseline> baselines, int members)
+            throws Exception {
         run.say(name + ": warm-up");
         var unused = load.perSecond(
                 creation(node),
@@ -61,13 +64,13 @@ final class WriteBenchmark {
                 members * WARM_UP_LOADS * run.options().seconds());
         run.say(name + ": changes one after the other");
         try (HttpCaller caller = new HttpCaller(node, CALLER)) {
-            new RoomChanges(run, name, caller, baseline, write).measure();
+            new RoomChanges(run, name, caller, baselines).measure();
         }
         Optional<RawEtcd> etcd = RawEtcd.start(members, run.scratch().child("etcd-" + members));
         try {
             run.eachRound(name + ", creations at once", round -> {
                 for (int connections : run.options().connections()) {
-                    measureCreations(name, node, baseline, write, etcd, connections);
+                    measureCreations(name, node, baselines.apply(0), etcd, connections);
                 }
             });
         } finally {
@@ -76,13 +79,13 @@ final class WriteBenchmark {
     }
 
     private void measureCreations(
-            String name, URI node, String baseline, Load.Operation write, Optional<RawEtcd> etcd, int connections)
+            String name, URI node, RoomChanges.Baseline baseline, Optional<RawEtcd> etcd, int connections)
             throws Exception {
         int seconds = run.options().seconds();
         String what = name + ", POST /rooms, " + connections + " at once";
         double created = load.perSecond(creation(node), connections, seconds);
-        double written = Load.perSecond(connections, Duration.ofSeconds(seconds), number -> write);
-        run.report().compare(what, MeasureUnit.PER_SECOND, created, baseline, written);
+        double written = Load.perSecond(connections, Duration.ofSeconds(seconds), number -> baseline.write());
+        run.report().compare(what, MeasureUnit.PER_SECOND, created, baseline.name(), written);
         run.report()
                 .compare(
                         what,
@@ -97,8 +100,9 @@ final class WriteBenchmark {
     }
 
     /** Measures for how long the nodes still write after the last creation was answered. */
-    private void measureSettling(Connection connection) throws Exception {
+    private void measureSettling(Connection connection, URI node) throws Exception {
         try (EntryCounter entries = new EntryCounter(connection)) {
+            load.warmUp(creation(node), SETTLING_LOAD_SECONDS);
             run.report()
                     .add("three nodes, writes that follow the last load", MeasureUnit.SECONDS, entries.awaitQuiet());
         }

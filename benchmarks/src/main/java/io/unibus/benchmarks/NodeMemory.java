@@ -1,0 +1,55 @@
+package io.unibus.benchmarks;
+
+import io.unibus.protocol.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Measures the memory of the node that runs in a data directory. */
+record NodeMemory(Path data) {
+    private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
+    private static final Pattern RSS = Pattern.compile("(?m)^VmRSS:\\s+(\\d+) kB");
+
+    /** Returns the resident memory of the Java process and of its child, by name, in MiB. */
+    Map<String, Double> residentMemory() throws IOException {
+
+        Map<String, Double> memory = new LinkedHashMap<>();
+        memory.put("Java", mebibytes(pid("pid")));
+        memory.put("nats-server", mebibytes(pid("child_pid")));
+        return memory;
+    }
+
+    /** Returns the MiB of the node's heap that are in use after a garbage collection, which this causes. */
+    double liveHeap() throws IOException, InterruptedException {
+        Path output = data.resolveSibling("heap.out");
+        try (ChildProcess jcmd = ChildProcess.start(new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin/jcmd").toString(),
+                        Long.toString(pid("pid")),
+                        "GC.class_histogram")
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile()))) {
+            jcmd.awaitSuccess();
+        }
+        Matcher total = TOTAL.matcher(Files.readString(output));
+        if (!total.find()) {
+            throw new IOException(output + " has no total");
+        }
+        return Double.parseDouble(total.group(1)) / (1 << 20);
+    }
+
+    private static double mebibytes(long pid) throws IOException {
+        Matcher resident = RSS.matcher(Files.readString(Path.of("/proc", Long.toString(pid), "status")));
+        if (!resident.find()) {
+            throw new IOException("process " + pid + " has no resident memory");
+        }
+        return Double.parseDouble(resident.group(1)) / 1024;
+    }
+
+    private long pid(String field) throws IOException {
+        return JsonObject.parse(Files.readAllBytes(data.resolve("node.json"))).requiredLong(field);
+    }
+}
