@@ -69,6 +69,11 @@ final class PastReader implements AutoCloseable {
         }
     }
 
+    /** Passes on to the receiver of live frames which frames were read. */
+    void reachedPresent() {
+        decoder.reachedPresent();
+    }
+
     @Override
     public void close() {
         decoder.close();

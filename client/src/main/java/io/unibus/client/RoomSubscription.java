@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A registered handler of a room's messages, called with one message after another until the subscription is closed.
@@ -18,6 +19,7 @@ public final class RoomSubscription implements AutoCloseable {
     private final Consumer<RoomSubscription> onClose;
     private volatile boolean closed;
     private boolean saveFailed;
+    private @Nullable MessagePosition savedPosition;
 
     /**
      * @param maxAge older messages are skipped
@@ -66,6 +68,7 @@ public final class RoomSubscription implements AutoCloseable {
         }
         try {
             saved.get().write(position);
+            savedPosition = position;
             saveFailed = false;
         } catch (StateDirectoryException e) {
             if (!saveFailed) {
@@ -75,9 +78,9 @@ public final class RoomSubscription implements AutoCloseable {
         }
     }
 
-    /** Stores the marks of the frames up to the saved position. Without them, more is read again after a restart. */
+    /** Stores marks if they belong to the saved position. Without them, more is read again after a restart. */
     void saveMarks(RoomMarks marks) {
-        if (closed || saved.isEmpty() || saveFailed) {
+        if (saved.isEmpty() || !MessagePosition.endOf(marks.position()).equals(savedPosition)) {
             return;
         }
         try {

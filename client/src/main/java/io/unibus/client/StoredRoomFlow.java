@@ -257,17 +257,30 @@ final class StoredRoomFlow implements RoomFlow {
 
     @Override
     public RoomSubscription subscribe(From from, Consumer<RoomMessage> handler) {
-        Optional<PositionStore> saved = from.kind() == From.Kind.SAVED
-                ? Optional.of(memory.positions(history.room(), from.name()))
-                : Optional.empty();
+        Optional<PositionStore> saved = openSaved(from);
         RoomSubscription subscription =
                 new RoomSubscription(handler, dispatcher, from.maxAge(), saved, clock, this::end);
         Instant since = clock.instant().minus(from.ago());
-        Optional<RoomMarks> marks =
-                saved.flatMap(PositionStore::marks).or(() -> saved.flatMap(unmarked -> storedMarks));
-        Optional<MessagePosition> place = fixStart(from, saved, since);
-        worker.execute(() -> attach(subscription, from, place, since, marks));
-        return subscription;
+        try {
+            Optional<RoomMarks> marks = marksOf(saved);
+            Optional<MessagePosition> place = fixStart(from, saved, since);
+            worker.execute(() -> attach(subscription, from, place, since, marks));
+            return subscription;
+        } catch (RuntimeException e) {
+            subscription.release();
+            throw e;
+        }
+    }
+
+    private Optional<PositionStore> openSaved(From from) {
+        return from.kind() == From.Kind.SAVED
+                ? Optional.of(memory.positions(history.room(), from.name()))
+                : Optional.empty();
+    }
+
+    /** Returns the marks of a named reader; those of the room if it has none yet. */
+    private Optional<RoomMarks> marksOf(Optional<PositionStore> saved) {
+        return saved.flatMap(reader -> reader.marks().or(() -> storedMarks));
     }
 
     /**
@@ -289,7 +302,10 @@ final class StoredRoomFlow implements RoomFlow {
 
     private void end(RoomSubscription subscription) {
         dispatcher.remove(subscription);
-        worker.execute(subscription::release);
+        worker.execute(() -> {
+            marks().ifPresent(subscription::saveMarks);
+            subscription.release();
+        });
     }
 
     private void attach(
@@ -326,20 +342,14 @@ final class StoredRoomFlow implements RoomFlow {
         };
     }
 
-    /**
-     * Handles all past messages from a position up to the next live one. The marks that were stored with a saved position
-     * may be older than it. Frames between the two are read as well, without handling them, so that replays of them are
-     * refused.
-     */
+    /** Handles all past messages from a position up to the next live one. */
     private void readPast(RoomSubscription subscription, MessagePosition after, Optional<RoomMarks> marks) {
-        Optional<RoomMarks> before = marks.filter(stored -> isHandled(stored.position(), after));
-        long begin = before.map(RoomMarks::position).orElse(after.position() - 1);
-        RoomCodec.PastDecoder decoder = codec.past(before.map(RoomMarks::replays));
+
         if (!dispatcher.isRunning()) {
             return;
         }
         unfinished = true;
-        try (PastReader reader = new PastReader(history, dispatcher, decoder, Math.max(0, begin))) {
+        try (PastReader reader = openPast(after, marks)) {
             for (Optional<List<RoomMessage>> next = reader.next(lastPosition);
                     next.isPresent();
                     next = reader.next(lastPosition)) {
@@ -350,10 +360,20 @@ final class StoredRoomFlow implements RoomFlow {
                     }
                 }
             }
-            decoder.reachedPresent();
+            reader.reachedPresent();
         }
         saveProgress(subscription);
         unfinished = false;
+    }
+
+    /**
+     * Opens the history for the messages after a position. The marks of a saved position may be older than it. The reader then
+     * begins at the marks, so that it refuses replays of the frames between the two; the caller skips those frames.
+     */
+    private PastReader openPast(MessagePosition after, Optional<RoomMarks> marks) {
+        Optional<RoomMarks> before = marks.filter(stored -> isHandled(stored.position(), after));
+        long begin = before.map(RoomMarks::position).orElse(after.position() - 1);
+        return new PastReader(history, dispatcher, codec.past(before.map(RoomMarks::replays)), Math.max(0, begin));
     }
 
     private void saveProgress(RoomSubscription subscription) {
@@ -368,15 +388,12 @@ final class StoredRoomFlow implements RoomFlow {
 
     /** Returns the messages between a position and now. May be called on any thread. */
     MessageHistory read(From from) {
-        Optional<PositionStore> saved = from.kind() == From.Kind.SAVED
-                ? Optional.of(memory.positions(history.room(), from.name()))
-                : Optional.empty();
+        Optional<PositionStore> saved = openSaved(from);
         try {
             long last = history.last();
             MessagePosition after =
                     startOf(from, saved, clock.instant().minus(from.ago())).orElse(MessagePosition.endOf(last));
-            PastReader reader = new PastReader(
-                    history, dispatcher, codec.past(Optional.empty()), Math.max(0, after.position() - 1));
+            PastReader reader = openPast(after, marksOf(saved));
             return new MessageHistory(
                     reader, after, OptionalLong.of(last), from.maxAge().map(clock.instant()::minus));
         } finally {

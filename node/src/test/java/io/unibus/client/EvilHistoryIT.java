@@ -25,9 +25,11 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -248,6 +250,60 @@ final class EvilHistoryIT {
 
         WatchedPeer.await(() -> handled.contains("the end"), "the last message is not handled");
         assertThat(handled).containsExactly("pay 100", "thanks", "the end");
+    }
+
+    @Test
+    @Threat("replay a frame, also after a restart of the receiver")
+    void historyFromASavedPositionRefusesWhatASubscriptionRefuses() throws Exception {
+        List<String> handled = new CopyOnWriteArrayList<>();
+        scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        byte[] order = say("pay 100");
+        scene.say("thanks");
+        WatchedPeer.await(() -> handled.contains("thanks"), "the second message is not handled");
+        bob.close();
+        publish("another-id", order);
+        scene.say("the end");
+
+        List<String> read = new ArrayList<>();
+        bob.connect(scene.evil.http())
+                .room(scene.room.id())
+                .history(From.saved("orders"))
+                .forEach(message -> read.add(message.text()));
+
+        assertThat(read).containsExactly("the end");
+        assertThat(bob.refused()).containsExactly(FrameRefusal.REPLAYED);
+    }
+
+    @Test
+    @Threat("replay a frame, also after a restart of the receiver")
+    void subscriptionThatWasClosedRefusesTheReplayOfAFrameThatTheNodeHides() throws Exception {
+        List<String> handled = new CopyOnWriteArrayList<>();
+        RoomSubscription orders = scene.victim.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+        byte[] order = say("pay 100");
+        WatchedPeer.await(() -> handled.contains("pay 100"), "the order is not handled");
+        awaitIdle(scene.victim);
+        orders.close();
+        awaitIdle(scene.victim);
+        bob.close();
+        publish("another-id", order);
+        scene.say("the end");
+        scene.evil.answer(
+                "GET /rooms/[^/]+/history", (request, truth) -> without(2, HistoryPage.parse(truth, 0, 0, 0)));
+
+        BusRoom returned = bob.connect(scene.evil.http()).room(scene.room.id());
+        returned.subscribe(From.saved("orders"), message -> handled.add(message.text()));
+
+        WatchedPeer.await(() -> handled.contains("the end"), "the last message is not handled");
+        assertThat(handled).containsExactly("pay 100", "the end");
+        assertThat(bob.refused()).containsExactly(FrameRefusal.REPLAYED);
+    }
+
+    /** Waits until a room has done its earlier work, after which it serves a new subscription. */
+    private static void awaitIdle(BusRoom room) throws Exception {
+        CompletableFuture<RoomMessage> first = new CompletableFuture<>();
+        RoomSubscription probe = room.subscribe(From.beginning(), first::complete);
+        first.get(20, TimeUnit.SECONDS);
+        probe.close();
     }
 
     @Test
