@@ -245,10 +245,11 @@ final class UserView implements EntryListener {
     }
 
     private synchronized List<StoreChange> reset() {
+        handles.clear(); // first, since the reporter needs its memory
         reporter.clear(records(), PackedUser::endpoint);
         users.clear();
         removed.clear();
-        handles.clear();
+
         undecodable.clear();
         applied = 0;
         activeAdmins = 0;
