@@ -301,11 +301,12 @@ final class StoredRoomFlow implements RoomFlow {
     }
 
     private void end(RoomSubscription subscription) {
-        dispatcher.remove(subscription);
-        worker.execute(() -> {
-            marks().ifPresent(subscription::saveMarks);
-            subscription.release();
-        });
+        worker.execute(
+                () -> { // after attach, which would add it again
+                    dispatcher.remove(subscription);
+                    marks().ifPresent(subscription::saveMarks);
+                    subscription.release();
+                });
     }
 
     private void attach(
@@ -344,7 +345,6 @@ final class StoredRoomFlow implements RoomFlow {
 
     /** Handles all past messages from a position up to the next live one. */
     private void readPast(RoomSubscription subscription, MessagePosition after, Optional<RoomMarks> marks) {
-
         if (!dispatcher.isRunning()) {
             return;
         }
@@ -390,10 +390,11 @@ final class StoredRoomFlow implements RoomFlow {
     MessageHistory read(From from) {
         Optional<PositionStore> saved = openSaved(from);
         try {
+            Optional<RoomMarks> marks = marksOf(saved); // first, or a subscription could move them past the position
             long last = history.last();
             MessagePosition after =
                     startOf(from, saved, clock.instant().minus(from.ago())).orElse(MessagePosition.endOf(last));
-            PastReader reader = openPast(after, marksOf(saved));
+            PastReader reader = openPast(after, marks);
             return new MessageHistory(
                     reader, after, OptionalLong.of(last), from.maxAge().map(clock.instant()::minus));
         } finally {
