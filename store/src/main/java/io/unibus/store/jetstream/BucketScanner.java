@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * reads the whole bucket; the others read only what was written since. Not thread-safe.
  */
 final class BucketScanner {
-    private static final int PAGE = 500;
+    private static final int MAX_REQUESTS = 64;
     /** The full scans also find entries that the other runs missed, and notice that the bucket was replaced. */
     private static final int ROUNDS_PER_FULL_SCAN = 60;
 
@@ -36,15 +36,18 @@ final class BucketScanner {
         if (isFullScan()) {
             next = 1;
         }
+        int requests = 2;
         BucketReader.Page page;
         do {
-            page = reader.readPage(bucket, next, PAGE);
+            page = reader.readRevisions(bucket, next, requests);
             List<BucketEntry> entries = page.entries();
             entries.stream().filter(entry -> BucketKeys.isRecord(entry.key())).forEach(visitor);
             if (entries.isEmpty()) {
                 break;
             }
             next = entries.get(entries.size() - 1).revision() + 1;
+            // Where most revisions were overwritten, further requests would only return the same entry.
+            requests = Math.min(MAX_REQUESTS, 2 * entries.size());
         } while (page.remaining() > 0);
         round = (round + 1) % ROUNDS_PER_FULL_SCAN;
     }

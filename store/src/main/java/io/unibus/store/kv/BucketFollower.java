@@ -39,6 +39,11 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
     /** A busy server needs seconds for a page of several thousand entries, and answers nobody else meanwhile. */
     private static final int PAGE_SIZE = 1_000;
 
+    /** A large bucket is read in about this many pages, since the server may visit all its keys for each. */
+    private static final int PAGES = 50;
+
+    private static final int MAX_PAGE_SIZE = 10_000;
+
     private static final Duration MIN_PAUSE = Duration.ofMillis(2);
     private static final Duration MAX_PAUSE = Duration.ofMillis(100);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
@@ -479,9 +484,11 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
     }
 
     private void readPages() {
+        int size = PAGE_SIZE;
         BucketReader.Page page;
         do {
-            page = reader.readPage(bucket, applied() + 1, PAGE_SIZE);
+            page = reader.readPage(bucket, applied() + 1, size);
+            size = (int) Math.min(MAX_PAGE_SIZE, Math.max(size, page.remaining() / PAGES));
         } while (applyPage(page) && page.remaining() > 0);
     }
 

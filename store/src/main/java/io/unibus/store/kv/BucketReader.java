@@ -61,10 +61,20 @@ public interface BucketReader {
     Page readPage(KvBucket bucket, long fromSequence, int limit);
 
     /**
+     * Reads a page like {@link #readPage}, but with one concurrent request for each revision, to any replica. This takes longer
+     * for an entry, but keeps no writer waiting: for each {@code readPage} in the first half of a bucket, nats-server 2.15 visits
+     * all its keys, and takes no writes meanwhile.
+     *
+     * @param revisions the number of requests. That for an overwritten revision returns the next entry, so the page may be shorter
+     * @throws io.unibus.store.errors.StoreUnavailableException when no server answered
+     */
+    Page readRevisions(KvBucket bucket, long fromSequence, int revisions);
+
+    /**
      * A part of a bucket.
      *
-     * @param remaining the number of entries after this page at that replica, or 1 when there are more but their number
-     *     is unknown
+     * @param remaining the number of entries after this page at that replica, or 1 when there may be more but their
+     *     number is unknown
      */
     record Page(List<BucketEntry> entries, long remaining) {
         public Page {

@@ -27,6 +27,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -215,10 +216,46 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     @Override
     public Page readPage(KvBucket bucket, long fromSequence, int limit) {
-        // Without a subject filter: with one, the server counts the remaining entries again for each page.
+        // Without a subject filter: with one, the server reads the blocks of the stream to count the remaining entries.
         String request =
                 "{\"seq\":" + Math.max(1, fromSequence) + ",\"batch\":" + limit + ",\"max_bytes\":" + PAGE_BYTES + "}";
         return repeat(bucket, attempt -> batch(bucket, request, timeout.dividedBy(2), LONGEST_PAGE));
+    }
+
+    @Override
+    public Page readRevisions(KvBucket bucket, long fromSequence, int revisions) {
+        long first = Math.max(1, fromSequence);
+        return repeat(bucket, limit -> {
+            List<CompletableFuture<RequestOutcome>> asked = LongStream.range(first, first + revisions)
+                    .mapToObj(revision -> requestNext(bucket, revision, limit))
+                    .toList();
+            return chain(bucket, first, asked);
+        });
+    }
+
+    private CompletableFuture<RequestOutcome> requestNext(KvBucket bucket, long revision, Duration limit) {
+        String request = "{\"seq\":" + revision + ",\"next_by_subj\":\">\"}";
+        return sender.send("$JS.API.DIRECT.GET." + bucket.stream(), request.getBytes(StandardCharsets.UTF_8), limit);
+    }
+
+    /** Joins the answers for consecutive revisions: after an entry, it takes the answer for the revision that follows it. */
+    private static Attempt<Page> chain(KvBucket bucket, long first, List<CompletableFuture<RequestOutcome>> asked)
+            throws InterruptedException {
+        List<BucketEntry> entries = new ArrayList<>();
+        long next = first;
+        while (next - first < asked.size()) {
+            Attempt<Optional<BucketEntry>> answer = decodeDirect(bucket, await(asked.get((int) (next - first))));
+            Optional<BucketEntry> entry = answer.value();
+            if (entry == null) {
+                return entries.isEmpty() ? Attempt.failed(answer.problem()) : Attempt.of(new Page(entries, 1));
+            }
+            if (entry.isEmpty()) {
+                return Attempt.of(new Page(entries, 0));
+            }
+            entries.add(entry.get());
+            next = Math.max(next, entry.get().revision()) + 1;
+        }
+        return Attempt.of(new Page(entries, 1));
     }
 
     /**

@@ -268,6 +268,11 @@ public final class InMemoryBuckets {
         }
 
         @Override
+        public Page readRevisions(KvBucket bucket, long fromSequence, int revisions) {
+            return readPage(bucket, fromSequence, revisions);
+        }
+
+        @Override
         public Page readPage(KvBucket bucket, long fromSequence, int limit) {
             onPage.run();
             List<BucketEntry> entries = stream(bucket).from(fromSequence);

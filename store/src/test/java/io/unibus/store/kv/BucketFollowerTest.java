@@ -74,6 +74,11 @@ class BucketFollowerTest {
         }
 
         @Override
+        public Page readRevisions(KvBucket bucket, long fromSequence, int revisions) {
+            throw new AssertionError("a follower reads whole pages");
+        }
+
+        @Override
         public Page readPage(KvBucket bucket, long fromSequence, int limit) {
             if (unreachable) {
                 throw new StoreUnavailableException("nobody there", null);

@@ -120,6 +120,24 @@ class JetStreamWriterIT {
     }
 
     @Test
+    void readOfRevisionsReturnsEachEntryOnceAndSkipsOverwrittenOnes() {
+        assertThat(reader.readRevisions(BUCKET, 1, 4)).isEqualTo(new BucketReader.Page(List.of(), 0));
+        for (String key : List.of("a", "b", "b", "b", "c", "d", "d")) {
+            assertThat(writer.put(BUCKET, key, new byte[] {1}, Precondition.NOTHING)
+                            .join())
+                    .isPresent();
+        }
+
+        BucketReader.Page part = reader.readRevisions(BUCKET, 1, 2);
+        BucketReader.Page all = reader.readRevisions(BUCKET, 1, 64);
+
+        assertThat(part.entries()).extracting(BucketEntry::revision).containsExactly(1L, 4L);
+        assertThat(part.remaining()).isPositive();
+        assertThat(all.entries()).extracting(BucketEntry::revision).containsExactly(1L, 4L, 5L, 7L);
+        assertThat(all.remaining()).isZero();
+    }
+
+    @Test
     void theFirstEntryAfterATimeIsFound() {
         put("a", "1", Precondition.NOTHING);
         put("b", "1", Precondition.NOTHING);
