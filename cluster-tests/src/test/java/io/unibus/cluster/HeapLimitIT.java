@@ -52,7 +52,7 @@ final class HeapLimitIT {
         assertThat(small.log()).contains("the records of UNIBUS_rooms do not fit into the memory of this node");
         Matcher advice = Pattern.compile("UNIBUS_JAVA_OPTS=-Xmx([0-9]+)m").matcher(small.log());
         assertThat(advice.find()).as(small.log()).isTrue();
-        assertThat(Integer.parseInt(advice.group(1))).isBetween(160, 320);
+        assertThat(Integer.parseInt(advice.group(1))).isBetween(160, 384);
 
         NodeProcess large = node(advice.group(1) + "m").start();
         assertThat(large.awaitReady().store()).isEqualTo("kv");

@@ -26,7 +26,7 @@ public record PageRequest<K extends Comparable<K>>(Optional<K> after, int limit)
 
     /** Returns the entries of this page from a map. */
     public <V> Stream<V> of(SortedMap<K, V> all) {
-        return after.map(all::tailMap).orElse(all).entrySet().stream()
+        return after.map(key -> all.tailMap(key)).orElse(all).entrySet().stream()
                 .filter(entry -> !entry.getKey().equals(after.orElse(null)))
                 .map(Map.Entry::getValue)
                 .limit(limit);

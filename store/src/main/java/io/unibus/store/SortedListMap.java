@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable sorted map over a sorted list of keys, whose values are looked up by position. It has no object for each
  * entry, and the values can stay encoded until somebody asks for them. Finds a key by binary search.
  */
+@SuppressWarnings("JdkObsolete") // the records that hold it promise no more than a SortedMap
 public final class SortedListMap<K extends Comparable<K>, V> extends AbstractMap<K, V> implements SortedMap<K, V> {
     private final List<K> keys;
     private final IntFunction<V> valueAt;

@@ -1,5 +1,6 @@
 package io.unibus.store.jetstream;
 
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
@@ -153,7 +154,7 @@ final class OrphanKeySweeper {
             KeySet set = new KeySet(key.room(), key.epoch(), key.set());
             if (entry.deleted()) {
                 forget(set, entry.key());
-            } else if (!isKnownInUse(set) && (unreferenced.containsKey(set) || hasRoom())) {
+            } else if (!isKnownInUse(set, key.endpoint()) && (unreferenced.containsKey(set) || hasRoom())) {
                 unreferenced.computeIfAbsent(set, unused -> new HashMap<>()).put(entry.key(), entry.revision());
             }
         } catch (MalformedException | StoreUnusableException e) {
@@ -184,17 +185,17 @@ final class OrphanKeySweeper {
     }
 
     /** Returns whether a record is known to refer to the set. Once one does, it always will. */
-    private boolean isKnownInUse(KeySet set) {
+    private boolean isKnownInUse(KeySet set, Endpoint recipient) {
         Optional<RoomRecord> room = view.record(set.room());
         if (room.isEmpty() || set.epoch().compareTo(room.get().epoch()) > 0) {
             return false;
         }
         boolean isPast = set.epoch().compareTo(room.get().epoch()) < 0;
-        return refersTo(
-                isPast
-                        ? Optional.ofNullable(pastEpochs.get(set.of()))
-                        : room.get().keySets(),
-                set);
+        Optional<KeySets> sets = isPast
+                ? Optional.ofNullable(pastEpochs.get(set.of()))
+                : room.get().keySets();
+        // The recipient's own set first, or each key of a large room would be compared with the sets of all members.
+        return sets.filter(those -> those.nameFor(recipient).equals(set.name())).isPresent() || refersTo(sets, set);
     }
 
     private KeySetState stateOf(KeySet set, Optional<RoomRecord> room) {

@@ -19,6 +19,9 @@ public final class HeapLimit {
 
     private static final Duration COLLECTION_INTERVAL = Duration.ofMinutes(1);
 
+    /** An estimated heap would be filled to this, which leaves a margin for the error of the estimate. */
+    private static final int ESTIMATE_PERCENT = 60;
+
     /** An estimate of the heap is rounded up to a multiple of this. */
     private static final int ROUND_MEGABYTES = 32;
 
@@ -90,7 +93,7 @@ public final class HeapLimit {
         long read = progress.values().stream().mapToLong(ReadProgress::read).sum();
         long remaining =
                 progress.values().stream().mapToLong(ReadProgress::remaining).sum();
-        double needed = filled * (1 + (double) remaining / Math.max(1, read)) * PERCENT / SCARCE_PERCENT;
+        double needed = filled * (1 + (double) remaining / Math.max(1, read)) * PERCENT / ESTIMATE_PERCENT;
         return (long) Math.ceil(needed / ROUND_MEGABYTES) * ROUND_MEGABYTES;
     }
 

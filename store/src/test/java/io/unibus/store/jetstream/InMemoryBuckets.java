@@ -144,6 +144,13 @@ public final class InMemoryBuckets {
             return List.copyOf(entries.tailMap(sequence, true).values());
         }
 
+        synchronized List<BucketEntry> nextOfEach(long first, int revisions) {
+            Long end = entries.ceilingKey(first + revisions - 1);
+            return end == null
+                    ? from(first)
+                    : List.copyOf(entries.subMap(first, true, end, true).values());
+        }
+
         synchronized long last() {
             return last;
         }
@@ -269,7 +276,9 @@ public final class InMemoryBuckets {
 
         @Override
         public Page readRevisions(KvBucket bucket, long fromSequence, int revisions) {
-            return readPage(bucket, fromSequence, revisions);
+            onPage.run();
+            List<BucketEntry> entries = stream(bucket).nextOfEach(fromSequence, revisions);
+            return new Page(entries, entries.isEmpty() ? 0 : 1);
         }
 
         @Override

@@ -11,7 +11,7 @@ final class HeapLimitTest {
     @Test
     void estimateLeavesSpaceForNewRecords() {
         heap.countEntry(Bucket.ROOMS, 0);
-        assertThat(heap.neededMegabytes(256)).isEqualTo(320);
+        assertThat(heap.neededMegabytes(256)).isEqualTo(384);
     }
 
     @Test
@@ -19,6 +19,6 @@ final class HeapLimitTest {
         heap.countEntry(Bucket.USERS, 1);
         heap.countEntry(Bucket.ROOMS, 9);
         heap.countEntry(Bucket.USERS, 0);
-        assertThat(heap.neededMegabytes(256)).as("a quarter was read").isEqualTo(1_248);
+        assertThat(heap.neededMegabytes(256)).as("a quarter was read").isEqualTo(1_472);
     }
 }
