@@ -171,7 +171,7 @@ public final class BusRoom {
 
     private void fetchNewKey() {
         try {
-            channel.codec().refresh();
+            channel.codec().advanceTo(channel.codec().fetchLatest());
         } catch (ClientException e) {
             if (!(e instanceof UnreachableException)
                     && !(e instanceof ProblemException problem && problem.isTemporary())) {

@@ -211,7 +211,7 @@ final class EncryptedRoomCodec implements RoomCodec {
 
     @Override
     public Epoch epoch() {
-        return epochs.chain().state().epoch();
+        return epochs.sealingState().epoch();
     }
 
     @Override
@@ -220,8 +220,13 @@ final class EncryptedRoomCodec implements RoomCodec {
     }
 
     @Override
-    public void refresh() {
-        epochs.refresh();
+    public long fetchLatest() {
+        return epochs.fetchLatest();
+    }
+
+    @Override
+    public void advanceTo(long link) {
+        epochs.advanceTo(link);
     }
 
     @Override

@@ -84,7 +84,12 @@ final class PlainRoomCodec implements RoomCodec {
     }
 
     @Override
-    public void refresh() {}
+    public long fetchLatest() {
+        return 0;
+    }
+
+    @Override
+    public void advanceTo(long link) {}
 
     @Override
     public void close() {}

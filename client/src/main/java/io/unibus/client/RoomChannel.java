@@ -43,6 +43,7 @@ final class RoomChannel implements AutoCloseable {
     private final ClientListener listener;
     private final SerialWorker worker;
     private final SerialWorker receipts;
+    private final SerialWorker refreshes;
     private final RoomDispatcher dispatcher;
     private final RoomFlow flow;
     private final String heardSubject;
@@ -59,13 +60,19 @@ final class RoomChannel implements AutoCloseable {
 
     private volatile Optional<ClientException> closed = Optional.empty();
 
-    /** The parts of a client that all its rooms share. */
+    /**
+     * The parts of a client that all its rooms share.
+     *
+     * @param threads run the handlers; the program may have provided them
+     * @param ownThreads run what must not wait for a handler
+     */
     record SharedParts(
             ControlPlaneClient control,
             BusConnection bus,
             RoomMemory memory,
             ClientListener listener,
             Executor threads,
+            Executor ownThreads,
             SentIds sentIds,
             Consumer<RoomChannel> wakeSender,
             Consumer<RoomChannel> scheduleOpen,
@@ -84,6 +91,7 @@ final class RoomChannel implements AutoCloseable {
         this.publishedSubject = BusSubjects.published(id(), room.subject(), room.policy());
         this.worker = new SerialWorker(shared.threads(), failure -> failed(failure, shared.onError()));
         this.receipts = new SerialWorker(shared.threads(), failure -> failed(failure, shared.onError()));
+        this.refreshes = new SerialWorker(shared.ownThreads(), failure -> failed(failure, shared.onError()));
         this.dispatcher = new RoomDispatcher(id(), codec, listener, this::isClosed);
         InstantSource clock = InstantSource.system();
         FrameMaker maker = new FrameMaker(publishedSubject, codec, outbox, shared.sentIds(), clock);
@@ -258,7 +266,7 @@ final class RoomChannel implements AutoCloseable {
      * schedule it.
      */
     boolean markReady() {
-        return ready.compareAndSet(false, true);
+        return !ready.get() && ready.compareAndSet(false, true);
     }
 
     void clearReady() {
@@ -314,21 +322,39 @@ final class RoomChannel implements AutoCloseable {
         }
     }
 
-    /** Schedules a refresh of the room's chain and key. */
+    /**
+     * Schedules a refresh of the room's chain and key. They apply to what is sent as soon as they are fetched, even if a
+     * handler is busy, and to the frames that arrive from now on.
+     */
     void refresh() {
-        worker.execute(() -> {
-            if (!isClosed()) {
-                refreshNow();
-            }
-        });
+        ChainFetch fetch = new ChainFetch();
+        worker.execute(fetch::applyToReceived);
+        refreshes.execute(fetch::run);
     }
 
-    private void refreshNow() {
-        try {
-            codec.refresh();
-        } catch (ClientException e) {
-            if (e instanceof StateDirectoryException || !isPassing(e, id())) { // or it would go on with an old key
-                throw e;
+    /** One fetch of the chain and the key, made by the first thread that needs it. */
+    private final class ChainFetch {
+        private boolean begun;
+        private long latestLink;
+
+        synchronized void run() {
+            if (begun || isClosed()) {
+                return;
+            }
+            begun = true;
+            try {
+                latestLink = codec.fetchLatest();
+            } catch (ClientException e) {
+                if (e instanceof StateDirectoryException || !isPassing(e, id())) { // or it would go on with an old key
+                    close(e);
+                }
+            }
+        }
+
+        synchronized void applyToReceived() {
+            run();
+            if (!isClosed()) {
+                codec.advanceTo(latestLink);
             }
         }
     }

@@ -17,7 +17,7 @@ final class RoomChannels {
     private final BusConnection bus;
     private final OutboxSender sender;
     private final MarkKeeper marks;
-    private final Executor threads;
+    private final Executor ownThreads;
     private final Consumer<RoomChannel> scheduleOpen;
     private final Consumer<Throwable> onError;
     private final SecureRandom random = new SecureRandom();
@@ -34,7 +34,7 @@ final class RoomChannels {
             BusConnection bus,
             OutboxSender sender,
             MarkKeeper marks,
-            Executor threads,
+            Executor ownThreads,
             Consumer<RoomChannel> scheduleOpen,
             Consumer<Throwable> onError) {
         this.config = config;
@@ -42,7 +42,7 @@ final class RoomChannels {
         this.bus = bus;
         this.sender = sender;
         this.marks = marks;
-        this.threads = threads;
+        this.ownThreads = ownThreads;
         this.scheduleOpen = scheduleOpen;
         this.onError = onError;
     }
@@ -62,7 +62,8 @@ final class RoomChannels {
                         bus,
                         config.memory(),
                         config.listener(),
-                        threads,
+                        config.threads().orElse(ownThreads),
+                        ownThreads,
                         sentIds,
                         sender::wake,
                         scheduleOpen,

@@ -66,11 +66,15 @@ interface RoomCodec extends AutoCloseable {
     HeadSightings sightings();
 
     /**
-     * Fetches and verifies what is new in the room.
+     * Fetches and verifies what is new in the room, and encodes by it from now on.
      *
+     * @return the number of the latest link, which the caller must pass to {@link #advanceTo}; 0 without a chain
      * @throws ClientException when the node cannot be asked now, or the chain differs from what the owners signed
      */
-    void refresh();
+    long fetchLatest();
+
+    /** Decodes by the chain up to a fetched link from now on: frames of members that it has removed are refused. */
+    void advanceTo(long link);
 
     /** Wipes the codec's keys. */
     @Override

@@ -19,8 +19,11 @@ import java.util.function.LongSupplier;
 
 /**
  * The chain and the keys of an encrypted room in the form that frames need, updated from {@link RoomChains}. A key is
- * added before the link that begins its epoch, so that no thread ever sees an epoch without its key. Thread-safe:
- * reading never blocks, and one thread at a time asks the node.
+ * added before the link that begins its epoch, so that no thread ever sees an epoch without its key.
+ *
+ * <p>New frames are sealed by the latest link that was fetched. The chain by which frames are received can be behind it,
+ * until the frames that arrived earlier have been handled. Thread-safe: reading never blocks, and one thread at a time
+ * asks the node.
  */
 final class RoomEpochs implements FrameKeySource, AutoCloseable {
     private final RoomChains chains;
@@ -28,6 +31,9 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
     private final LongSupplier nanoTime;
     private final KnownChain chain;
     private final Map<Epoch, EpochFrameKey> keys = new ConcurrentHashMap<>();
+    /** The state after the latest link that was fetched. */
+    private volatile ChainState latest;
+
     /** The time from which on a quorum has confirmed that there are no links but the known ones. */
     private long confirmedAt;
 
@@ -36,6 +42,7 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
         this.keySource = keySource;
         this.nanoTime = nanoTime;
         this.chain = chain;
+        this.latest = chain.state();
         this.confirmedAt = nanoTime.getAsLong();
     }
 
@@ -72,13 +79,7 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
 
     /** Returns the state whose epoch and head new frames name. */
     ChainState sealingState() {
-        ChainState state = chain.state();
-        return keys.containsKey(state.epoch()) ? state : refreshedState();
-    }
-
-    /** Returns the state once a refresh that is adding several epochs, of which only the last has a key here, is complete. */
-    private synchronized ChainState refreshedState() {
-        return chain.state();
+        return latest;
     }
 
     /** Returns the key for sealing, that of the epoch after a state of this chain. */
@@ -88,21 +89,34 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
                         + " is not known here: ask an owner to rekey the room"));
     }
 
-    /** Fetches and verifies the new links, and the key of the latest epoch. */
-    synchronized void refresh() {
+    /** Fetches and verifies the new links, and the key of the latest epoch, for sealing. Returns the last link's number. */
+    synchronized long fetchLatest() {
         VerifiedChain verified = keySource.chain(room());
         ChainState last = verified.state();
-        List<RoomLink> links = chains.storedLinks(room(), chain.head().number() + 1).stream()
-                .filter(link -> link.number() <= last.head().number())
+        if (last.head().number() > latest.head().number()) {
+            if (last.member(keySource.self()).isPresent() && !keys.containsKey(last.epoch())) {
+                keys.put(
+                        last.epoch(),
+                        derive(verified, firstLinkOf(linksUpTo(last.head().number()), last.epoch())));
+            }
+            latest = last;
+        }
+        return latest.head().number();
+    }
+
+    /** Extends the chain by which frames are received up to a link that was fetched, and wipes outdated keys. */
+    synchronized void advanceTo(long number) {
+        if (number > chain.head().number()) {
+            linksUpTo(number).forEach(this::append);
+            long previous = chain.state().epoch().number() - 1;
+            keys.keySet().removeIf(epoch -> epoch.number() < previous && wipe(epoch));
+        }
+    }
+
+    private List<RoomLink> linksUpTo(long number) {
+        return chains.storedLinks(room(), chain.head().number() + 1).stream()
+                .filter(link -> link.number() <= number)
                 .toList();
-        if (links.isEmpty()) {
-            return;
-        }
-        if (last.member(keySource.self()).isPresent() && !keys.containsKey(last.epoch())) {
-            keys.put(last.epoch(), derive(verified, firstLinkOf(links, last.epoch())));
-        }
-        links.forEach(this::append);
-        keys.keySet().removeIf(epoch -> epoch.number() < last.epoch().number() - 1 && wipe(epoch));
     }
 
     /** Adds the next link. One state at a time, since each has all members. */
@@ -142,12 +156,14 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
     synchronized boolean fetchLink(long number, long arrivedAt) {
         if (number < chain.firstNumber()) {
             addEarlierLinks(number);
-        } else if (number > chain.head().number() && confirmedAt - arrivedAt < 0) {
-            refresh();
+        } else if (number <= latest.head().number()) {
+            advanceTo(number);
+        } else if (confirmedAt - arrivedAt < 0) {
+            advanceTo(fetchLatest());
             if (number > chain.head().number()) {
                 long begun = nanoTime.getAsLong();
                 chains.requireQuorum(room(), number);
-                refresh();
+                advanceTo(fetchLatest());
                 confirmedAt = begun;
             }
         }

@@ -47,7 +47,9 @@ final class RoomOutbox {
         PendingMessage pending = PendingMessage.of(message);
         try {
             synchronized (this) {
-                makeSpace(sizeOf(pending), dropped);
+                if (!hasSpace(sizeOf(pending))) {
+                    makeSpace(sizeOf(pending), dropped);
+                }
                 throwIfClosed();
                 bytes += sizeOf(pending);
                 waiting.add(pending);
@@ -66,10 +68,14 @@ final class RoomOutbox {
         dropped.forEach(oldest -> oldest.receipt().completeExceptionally(reason));
     }
 
+    private boolean hasSpace(int length) {
+        return bytes == 0 || bytes + length <= maxBytes;
+    }
+
     private void makeSpace(int length, List<PendingMessage> dropped) {
         long deadline = System.nanoTime() + BLOCK_LIMIT.toNanos();
         try {
-            while (closed.isEmpty() && bytes > 0 && bytes + length > maxBytes) {
+            while (closed.isEmpty() && !hasSpace(length)) {
                 switch (overflow) {
                     case FAIL -> throw new OutboxFullException(room, maxBytes, "now");
                     case DROP_OLDEST -> dropOldest(dropped);

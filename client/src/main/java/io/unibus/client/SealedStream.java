@@ -44,7 +44,7 @@ public final class SealedStream {
                 hpke.setupBaseS(hpke.deserializePublicKey(RoomSecret.x25519PublicKey(recipient)), info(recipient));
         out.write(MAGIC.getBytes(StandardCharsets.US_ASCII));
         out.write(context.getEncapsulation());
-        return new Sealing(out, context);
+        return new EncryptingOutput(out, context);
     }
 
     /**
@@ -62,7 +62,7 @@ public final class SealedStream {
         byte[] privateKey = recipient.x25519PrivateKey();
         try {
             var pair = hpke.deserializePrivateKey(privateKey, RoomSecret.x25519PublicKey(recipient.endpoint()));
-            return new Opening(in, hpke.setupBaseR(encapsulated, pair, info(recipient.endpoint())));
+            return new DecryptingInput(in, hpke.setupBaseR(encapsulated, pair, info(recipient.endpoint())));
         } catch (IllegalStateException e) { // a point of low order, see Hpke
             throw new SealingException("it was damaged on its way: its key is not valid", e);
         } finally {
@@ -77,14 +77,14 @@ public final class SealedStream {
         return info;
     }
 
-    private static final class Sealing extends OutputStream {
+    private static final class EncryptingOutput extends OutputStream {
         private final OutputStream out;
         private final HPKEContext context;
         private final byte[] chunk = new byte[CHUNK];
         private int length;
         private boolean closed;
 
-        Sealing(OutputStream out, HPKEContext context) {
+        EncryptingOutput(OutputStream out, HPKEContext context) {
             this.out = out;
             this.context = context;
         }
@@ -127,14 +127,14 @@ public final class SealedStream {
         }
     }
 
-    private static final class Opening extends InputStream {
+    private static final class DecryptingInput extends InputStream {
         private final PushbackInputStream in;
         private final HPKEContext context;
         private byte[] chunk = {};
         private int next;
         private boolean wasLast;
 
-        Opening(InputStream in, HPKEContext context) {
+        DecryptingInput(InputStream in, HPKEContext context) {
             this.in = new PushbackInputStream(in);
             this.context = context;
         }

@@ -68,7 +68,7 @@ public final class UnibusClient implements AutoCloseable {
                 session.bus(),
                 sender,
                 marks,
-                config.threads().orElse(ownThreads),
+                ownThreads,
                 room -> session.scheduleOpen(List.of(room), Duration.ZERO),
                 this::failed);
     }

@@ -60,7 +60,12 @@ final class FakeCodec implements RoomCodec {
     }
 
     @Override
-    public void refresh() {}
+    public long fetchLatest() {
+        return 0;
+    }
+
+    @Override
+    public void advanceTo(long link) {}
 
     @Override
     public void close() {}

@@ -29,13 +29,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Removes a member while all others speak, and tests that they miss nothing and that it hears nothing that is said
- * under the new key.
+ * Removes a member while all others speak as fast as they are heard, and tests that they miss nothing and that it hears
+ * nothing that is said under the new key.
  */
 @Tag("long")
 final class RemovalLoadIT {
     private static final int MEMBERS = 16;
-    private static final Duration PAUSE = Duration.ofMillis(40);
+
+    /** The number of messages by which a speaker may be ahead of its slowest listener, whose queue is bounded. */
+    private static final int WINDOW = 256;
+
     private static final Duration BEFORE = Duration.ofMillis(500);
     private static final Duration AFTER = Duration.ofMillis(1_500);
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -168,8 +171,11 @@ final class RemovalLoadIT {
         for (Member member : members) {
             Thread speaker = new Thread(() -> {
                 for (int i = 0; !ended.get(); i++) {
-                    member.say(round + " " + members.indexOf(member) + " " + i);
-                    Await.pause(PAUSE);
+                    String prefix = round + " " + members.indexOf(member) + " ";
+                    member.say(prefix + i);
+                    if (i >= WINDOW) {
+                        awaitHeardByAll(prefix + (i - WINDOW));
+                    }
                 }
             });
             speaker.start();
@@ -185,17 +191,24 @@ final class RemovalLoadIT {
         for (Thread speaker : speakers) {
             speaker.join();
         }
+        int said = members.stream().mapToInt(member -> member.said.size()).sum();
         judge(owner, leaving, epoch, round);
         long delivered = ofLeaving.lastMillisAfter(answered, Long.MAX_VALUE);
         assertThat(ofLeaving.frames).isNotEmpty();
         assertThat(delivered).isLessThan(1_000);
-        System.out.println("RemovalLoadIT: round " + round + ": last frame delivered to the removed " + delivered
+        System.out.println("RemovalLoadIT: round " + round + ": " + said
+                + " messages; last frame delivered to the removed " + delivered
                 + " ms after the answer; sent under the old key after it: " + ofStaying.countAfter(answered, epoch)
                 + " frames, the last after " + ofStaying.lastMillisAfter(answered, epoch)
                 + " ms; members that had not shown the new link: " + behind.size());
         ofLeaving.close();
         ofStaying.close();
         leaving.close();
+    }
+
+    private void awaitHeardByAll(String text) {
+        Await.until(
+                "all to hear " + text, LIMIT, () -> members.stream().allMatch(member -> member.heard.contains(text)));
     }
 
     private void judge(Member owner, Member leaving, long epoch, int round) throws Exception {

@@ -25,6 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
@@ -122,6 +124,39 @@ final class UnibusClientIT {
         bot.close();
 
         heard.await(101, SOON);
+    }
+
+    @Test
+    void busyHandlerDelaysNoNewKeyAndLosesNoMessage() throws Exception {
+        BusRoom owned = connect(alice).createRoom();
+        owned.invite(bob.endpoint());
+        ThreadPoolExecutor oneThread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+        UnibusClient bot = UnibusClient.builder(node.http())
+                .identity(bob)
+                .stateless()
+                .executor(oneThread)
+                .connect();
+        clients.add(bot);
+        BusRoom busy = bot.room(owned.id());
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        ReceivedMessages heard = new ReceivedMessages();
+        busy.subscribe(heard.andThen(message -> released.join()));
+        ReceivedMessages answers = new ReceivedMessages();
+        owned.subscribe(answers);
+        try {
+            heard.publishUntilAnswered(owned, "work", "work");
+            for (int rekeys = 0; rekeys < 4; rekeys++) {
+                owned.publish("before " + rekeys).get(20, TimeUnit.SECONDS);
+                owned.rekey();
+                // From the second rekey on, the owner refuses frames under the first key.
+                answers.publishUntilAnswered(busy, "after " + rekeys, "after " + rekeys);
+            }
+        } finally {
+            released.complete(true);
+        }
+
+        ReceivedMessages.awaitTrue(() -> heard.texts().contains("after 3"), SOON);
+        assertThat(heard.texts()).containsSubsequence("before 0", "before 1", "before 2", "before 3");
     }
 
     @Test
