@@ -3,6 +3,7 @@ package io.unibus.node.bus;
 import io.unibus.node.host.DaemonWorker;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -32,6 +33,10 @@ final class GrantReloader implements AutoCloseable {
 
     private boolean isDue;
     private Duration lastReload = Duration.ZERO;
+
+    /** The time at which the last reload ended; empty during a reload, and before the first. */
+    private OptionalLong idleSince = OptionalLong.empty();
+
     private boolean isFailing; // used by the worker only
 
     /**
@@ -59,7 +64,9 @@ final class GrantReloader implements AutoCloseable {
             }
             isDue = true;
             // New logins wait during a reload: leave them at least as much time between two.
-            pause = lastReload.compareTo(GATHER) > 0 ? lastReload : GATHER;
+            long now = nanoTime.getAsLong();
+            Duration left = lastReload.minusNanos(now - idleSince.orElse(now));
+            pause = left.compareTo(GATHER) > 0 ? left : GATHER;
         }
         worker.after(pause.toMillis(), this::reload);
     }
@@ -67,6 +74,7 @@ final class GrantReloader implements AutoCloseable {
     private void reload() {
         synchronized (this) {
             isDue = false;
+            idleSince = OptionalLong.empty();
         }
         Optional<String> server = ownServer.get().filter(id -> answersLogins.getAsBoolean());
         if (server.isEmpty()) {
@@ -87,6 +95,7 @@ final class GrantReloader implements AutoCloseable {
 
     private synchronized void rememberDuration(Duration reload) {
         lastReload = reload.compareTo(LONGEST_PAUSE) < 0 ? reload : LONGEST_PAUSE;
+        idleSince = OptionalLong.of(nanoTime.getAsLong());
     }
 
     private void requestLater(String reason) {
