@@ -4,18 +4,19 @@ import io.nats.client.Connection;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Random;
 
 /** Three packaged nodes, started through {@code bin/unibus-cluster} in a directory of their own. The creator closes it. */
 final class ClusterUnderTest implements RunningBus {
     private final Path script;
     private final Path directory;
-    private final String network = newNetwork();
+    private final String network;
     private double millisUntilReady;
 
     private ClusterUnderTest(Path root, Path directory) {
         this.script = root.resolve("bin/unibus-cluster");
         this.directory = directory;
+        this.network = networkOf(directory);
     }
 
     /** Starts a cluster, and returns when all three nodes are ready. */
@@ -32,9 +33,9 @@ final class ClusterUnderTest implements RunningBus {
         return cluster;
     }
 
-    /** Returns the first three numbers of loopback addresses, at random, so that other clusters do not use them. */
-    static String newNetwork() {
-        ThreadLocalRandom random = ThreadLocalRandom.current();
+    /** Returns the first three numbers of loopback addresses: the same for each start in a directory, others elsewhere. */
+    static String networkOf(Path directory) {
+        Random random = new Random(directory.hashCode());
         return "127." + random.nextInt(1, 255) + "." + random.nextInt(1, 255);
     }
 

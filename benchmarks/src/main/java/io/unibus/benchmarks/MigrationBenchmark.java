@@ -12,6 +12,7 @@ import io.unibus.store.snapshot.SnapshotRecord;
 import io.unibus.store.sqlite.SqliteSnapshotTarget;
 import io.unibus.store.transfer.KvSnapshotTarget;
 import io.unibus.store.transfer.StoreMigration;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -23,12 +24,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Migrates a SQLite store into three servers that this process starts, in turn with as many bare puts of the same sizes
- * into three others.
+ * Migrates a SQLite store into one server and into three, which this process starts, in turn with as many bare puts of
+ * the same sizes into others.
  */
 final class MigrationBenchmark {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final int REPLICAS = 3;
+
     private static final int IN_FLIGHT = 256;
 
     private final BenchmarkRun run;
@@ -67,11 +68,18 @@ final class MigrationBenchmark {
                         imported,
                         "bare batched inserts",
                         source.count() / seconds(begun));
-        double migrated = onServers(scratch.child("migrated"), connection -> migrate(database, connection));
-        double put = onServers(scratch.child("raw"), this::putRaw);
+        measureMigration(scratch, database, 1, "one server");
+        measureMigration(scratch, database, 3, "three servers");
+    }
+
+    private void measureMigration(ScratchDirectory scratch, Path original, int replicas, String name) throws Exception {
+        Path database = Files.copy(original, scratch.child("source-" + replicas).resolve("unibus.db"));
+        double migrated = onServers(
+                scratch.child("migrated-" + replicas), replicas, connection -> migrate(database, connection, name));
+        double put = onServers(scratch.child("raw-" + replicas), replicas, this::putRaw);
         run.report()
                 .compare(
-                        "SQLite to three servers, entries",
+                        "SQLite to " + name + ", entries",
                         MeasureUnit.PER_SECOND,
                         source.entries() / migrated,
                         "bare pipelined puts",
@@ -83,10 +91,10 @@ final class MigrationBenchmark {
     }
 
     /** Returns the seconds that some work takes on servers of its own. */
-    private static double onServers(Path directory, Work work) throws Exception {
-        Servers servers = Servers.cluster(directory, REPLICAS);
+    private static double onServers(Path directory, int replicas, Work work) throws Exception {
+        Servers servers = replicas == 1 ? Servers.single(directory) : Servers.cluster(directory, replicas);
         try {
-            servers.createBuckets(REPLICAS);
+            servers.createBuckets(replicas);
             Connection connection = servers.connect(0);
             long begun = System.nanoTime();
             work.run(connection);
@@ -100,7 +108,7 @@ final class MigrationBenchmark {
         return (System.nanoTime() - begun) / 1e9;
     }
 
-    private void migrate(Path database, Connection connection) {
+    private void migrate(Path database, Connection connection, String name) {
         Steps steps = new Steps();
         try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, PATIENCE)) {
             StoreMigration.Report report =
@@ -112,7 +120,7 @@ final class MigrationBenchmark {
         steps.end();
         steps.nanos.forEach((step, nanos) -> run.report()
                 .add(
-                        "of it " + step.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                        name + ", of it " + step.name().toLowerCase(Locale.ROOT).replace('_', ' '),
                         MeasureUnit.SECONDS,
                         nanos / 1e9));
     }

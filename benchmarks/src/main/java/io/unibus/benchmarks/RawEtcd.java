@@ -25,12 +25,14 @@ final class RawEtcd implements AutoCloseable {
     /** About the size of a room's record. */
     private static final String VALUE = Base64.getEncoder().encodeToString(new byte[430]);
 
-    private final String network = ClusterUnderTest.newNetwork();
+    private final String network;
     private final List<ChildProcess> members = new ArrayList<>();
     private double millisUntilReady;
     private int putsBegun;
 
-    private RawEtcd() {}
+    private RawEtcd(Path directory) {
+        this.network = ClusterUnderTest.networkOf(directory);
+    }
 
     /** Measures something on etcd. */
     interface Measurement {
@@ -42,7 +44,7 @@ final class RawEtcd implements AutoCloseable {
         if (!isInstalled()) {
             return Optional.empty();
         }
-        RawEtcd etcd = new RawEtcd();
+        RawEtcd etcd = new RawEtcd(directory);
         try {
             long begin = System.nanoTime();
             for (int member = 1; member <= count; member++) {

@@ -20,7 +20,6 @@ import io.unibus.store.snapshot.SnapshotSection;
 import io.unibus.store.snapshot.SnapshotSource;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -129,7 +128,8 @@ final class SyntheticControlPlane implements SnapshotSource {
 
     /** Returns the room with a number from 0. */
     static RoomId id(int room) {
-        return new RoomId(String.format(Locale.ROOT, "room-%021d", room)); // as long as a random one
+        String digits = Integer.toString(room);
+        return new RoomId("room-" + "0".repeat(21 - digits.length()) + digits); // as long as a random one
     }
 
     /** Returns an endpoint, which is a member of the rooms from {@code n} back to {@code n - MEMBERS + 1}. */

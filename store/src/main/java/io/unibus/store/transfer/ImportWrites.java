@@ -10,8 +10,13 @@ import io.unibus.store.kv.BucketWriter;
 import io.unibus.store.kv.Precondition;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.sqlite.SpillSorter;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -24,23 +29,31 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a snapshot's records into the buckets, a bounded number at once. Each write is a compare-and-set against the
- * revision that the import found, and is repeated until its outcome is known. Not thread-safe.
+ * revision that the import found, and is repeated until its outcome is known. Writes to the same bucket are collected and
+ * sent as one atomic batch, which spares the servers a sync for each; {@link #awaitAll} sends the rest. Not thread-safe.
  */
 final class ImportWrites {
     private static final int MAX_IN_FLIGHT = 512;
     private static final int MAX_ATTEMPTS = 5;
 
+    /** The maximum size of the values in a group; a larger write goes alone. */
+    private static final int GROUP_BYTES = 64 << 10;
+
     private final BucketWriter writer;
     private final BucketReader reader;
     private final SnapshotRows existing;
+    private final int groupEntries;
     private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
+    private final Map<Bucket, WriteGroup> collected = new EnumMap<>(Bucket.class);
     private final Queue<Write> unresolved = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-    ImportWrites(BucketWriter writer, BucketReader reader, SnapshotRows existing) {
+    /** @param groupEntries the maximum number of entries in a group, at most {@value #MAX_IN_FLIGHT} */
+    ImportWrites(BucketWriter writer, BucketReader reader, SnapshotRows existing, int groupEntries) {
         this.writer = writer;
         this.reader = reader;
         this.existing = existing;
+        this.groupEntries = groupEntries;
     }
 
     /**
@@ -111,6 +124,8 @@ final class ImportWrites {
 
     /** Waits until every write has succeeded. Repeats writes with unknown outcome. */
     void awaitAll() {
+        requireNoFailure();
+        List.copyOf(collected.keySet()).forEach(this::sendCollected);
         do {
             resolveUnknown();
             awaitInFlight();
@@ -120,8 +135,16 @@ final class ImportWrites {
 
     private void send(Write write) {
         requireNoFailure();
-        write.send();
+        WriteGroup group = collected.get(write.bucket);
+        if (group != null && !group.hasRoomFor(write)) {
+            sendCollected(write.bucket);
+        }
+        collected.computeIfAbsent(write.bucket, WriteGroup::new).add(write);
         resolveUnknown();
+    }
+
+    private void sendCollected(Bucket bucket) {
+        Objects.requireNonNull(collected.remove(bucket)).send();
     }
 
     private void resolveUnknown() {
@@ -147,6 +170,12 @@ final class ImportWrites {
      * @param expected the revision that existed before the import
      */
     private record Part(String key, Optional<byte[]> value, long expected) {
+        BatchPut toPut() {
+            Precondition precondition = new Precondition.KeyAt(expected);
+            return value.map(bytes -> new BatchPut(key, bytes, precondition))
+                    .orElseGet(() -> BatchPut.removal(key, precondition));
+        }
+
         boolean isWrittenIn(Optional<BucketEntry> entry) {
             return entry.filter(found -> found.revision() != expected)
                     .filter(found -> value.isPresent()
@@ -156,47 +185,42 @@ final class ImportWrites {
         }
     }
 
-    /** A write of one key, or an atomic write of several keys, with its attempts. */
-    private final class Write {
+    /** Writes of different keys that are sent as one batch. If that is refused or not answered, each is resolved alone. */
+    private final class WriteGroup {
         private final Bucket bucket;
-        private final List<Part> parts;
-        private int attempts;
+        private final List<Write> writes = new ArrayList<>();
+        private final Map<String, BatchPut> puts = new LinkedHashMap<>();
+        private int bytes;
 
-        Write(Bucket bucket, List<Part> parts) {
+        WriteGroup(Bucket bucket) {
             this.bucket = bucket;
-            this.parts = parts;
+        }
+
+        boolean hasRoomFor(Write write) {
+            return puts.size() + write.parts.size() <= groupEntries
+                    && bytes + write.bytes() <= GROUP_BYTES
+                    && write.parts.stream().noneMatch(part -> puts.containsKey(part.key()));
+        }
+
+        void add(Write write) {
+            writes.add(write);
+            write.parts.forEach(part -> puts.put(part.key(), part.toPut()));
+            bytes += write.bytes();
         }
 
         void send() {
-            attempts++;
-            inFlight.acquireUninterruptibly();
-            var unused = begin().whenComplete((revision, thrown) -> {
-                handleResponse(revision, thrown);
-                inFlight.release();
-            });
-        }
-
-        private CompletableFuture<OptionalLong> begin() {
-            boolean begun = false;
+            inFlight.acquireUninterruptibly(writes.size());
+            CompletableFuture<OptionalLong> batch;
             try {
-                Part first = parts.get(0);
-                CompletableFuture<OptionalLong> write = first.value().isPresent()
-                        ? writer.putAll(bucket, puts())
-                        : writer.delete(bucket, first.key(), new Precondition.KeyAt(first.expected()));
-                begun = true;
-                return write;
-            } finally {
-                if (!begun) {
-                    inFlight.release();
-                }
+                batch = writer.putAll(bucket, List.copyOf(puts.values()));
+            } catch (RuntimeException | Error e) {
+                inFlight.release(writes.size());
+                throw e;
             }
-        }
-
-        private List<BatchPut> puts() {
-            return parts.stream()
-                    .map(part -> new BatchPut(
-                            part.key(), part.value().orElseThrow(), new Precondition.KeyAt(part.expected())))
-                    .toList();
+            var unused = batch.whenComplete((revision, thrown) -> {
+                handleResponse(revision, thrown);
+                inFlight.release(writes.size());
+            });
         }
 
         private void handleResponse(@Nullable OptionalLong revision, @Nullable Throwable thrown) {
@@ -205,10 +229,28 @@ final class ImportWrites {
             }
             if (thrown == null || cause(thrown) instanceof OutcomeUnknownException) {
                 // Resolved by the importing thread, because reads must not block the thread of responses.
-                unresolved.add(this);
+                unresolved.addAll(writes);
             } else {
                 failure.compareAndSet(null, cause(thrown));
             }
+        }
+    }
+
+    /** A write of one key, or an atomic write of several keys, with its attempts. */
+    private final class Write {
+        private final Bucket bucket;
+        private final List<Part> parts;
+        private int attempts = 1;
+
+        Write(Bucket bucket, List<Part> parts) {
+            this.bucket = bucket;
+            this.parts = parts;
+        }
+
+        int bytes() {
+            return parts.stream()
+                    .mapToInt(part -> part.value().map(value -> value.length).orElse(0))
+                    .sum();
         }
 
         /**
@@ -232,7 +274,10 @@ final class ImportWrites {
                 throw unavailable(parts.get(0), "could not be written", "check the nodes with `unibus status`");
             }
             if (!written) {
-                send();
+                attempts++;
+                WriteGroup alone = new WriteGroup(bucket);
+                alone.add(this);
+                alone.send();
             }
         }
 

@@ -43,9 +43,11 @@ public final class KvImport {
      * The limits of a chunk of rooms. The rooms of a chunk are written bucket by bucket, because alternating between
      * buckets costs the servers 50% more. A chunk ends at either limit. Its records must be few enough that no node
      * takes the entries of a room for abandoned before the room's record is written.
+     *
+     * @param batchEntries the maximum number of entries that are collected in one batch
      */
-    public record Chunk(int rooms, int records) {
-        static final Chunk DEFAULT = new Chunk(1_024, 40_000);
+    public record Chunk(int rooms, int records, int batchEntries) {
+        static final Chunk DEFAULT = new Chunk(1_024, 40_000, 128);
     }
 
     KvImport(
@@ -59,7 +61,7 @@ public final class KvImport {
         this.ids = ids;
         this.limit = limit;
         this.progress = progress;
-        this.writer = new ImportWrites(writer, reader, before.rows());
+        this.writer = new ImportWrites(writer, reader, before.rows(), limit.batchEntries());
     }
 
     /**

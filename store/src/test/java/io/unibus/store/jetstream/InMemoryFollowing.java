@@ -12,8 +12,8 @@ import java.util.Map;
 
 /** Follows buckets in memory without any delay. */
 public final class InMemoryFollowing implements ConfirmedFollowers {
-    /** A small chunk size, so that a few rooms already need several chunks. */
-    private static final KvImport.Chunk SMALL = new KvImport.Chunk(2, 7);
+    /** A small chunk size, so that a few rooms already need several chunks, and each write can fail alone. */
+    public static final KvImport.Chunk SMALL = new KvImport.Chunk(2, 7, 1);
 
     private final InMemoryBuckets.Client client;
     private final List<ReadBarrier> barriers;
@@ -27,12 +27,17 @@ public final class InMemoryFollowing implements ConfirmedFollowers {
 
     /** Returns the buckets as the target of an import, whose writes go through {@code writer}. */
     public static KvSnapshotTarget target(InMemoryBuckets buckets, BucketWriter writer) {
+        return target(buckets, writer, SMALL);
+    }
+
+    /** Returns such a target with other limits. */
+    public static KvSnapshotTarget target(InMemoryBuckets buckets, BucketWriter writer, KvImport.Chunk chunk) {
         InMemoryBuckets.Client reads = buckets.client();
         return new KvSnapshotTarget(
                 writer,
                 reads,
                 listeners -> new InMemoryFollowing(buckets.client(), listeners),
-                SMALL,
+                chunk,
                 System::nanoTime,
                 () -> {});
     }

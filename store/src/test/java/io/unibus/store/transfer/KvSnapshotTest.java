@@ -156,7 +156,7 @@ final class KvSnapshotTest {
             Path snapshot = exported(sqlite);
             for (int nth = 0; ; nth++) {
                 InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
-                if (!endsAt(buckets, nth, fault, snapshot)) {
+                if (!endsAt(buckets, nth, fault, snapshot, InMemoryFollowing.SMALL)) {
                     assertThat(nth).isGreaterThan(20);
                     return;
                 }
@@ -166,6 +166,25 @@ final class KvSnapshotTest {
                 Map<Bucket, Map<String, BucketEntry>> done = records(buckets);
                 assertThat(imported(buckets, snapshot).isEqual()).isTrue();
                 assertThat(records(buckets)).isEqualTo(done);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"DIE_BEFORE", "DIE_AFTER", "REFUSE", "LOSE", "HIDE"})
+    void anImportThatEndsAtAnyFullBatchIsCompletedByTheNext(FaultyWrites.Fault fault) throws IOException {
+        Path sqlite = representative();
+        Path snapshot = exported(sqlite);
+        try (SqliteStore source = SqliteStore.open(sqlite, PATIENT)) {
+            for (int nth = 0; ; nth++) {
+                InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
+                if (!endsAt(buckets, nth, fault, snapshot, KvImport.Chunk.DEFAULT)) {
+                    assertThat(nth).as("one or two batches a bucket").isBetween(5, 10);
+                    return;
+                }
+                assertWholeRooms(buckets, source);
+                imported(buckets, snapshot);
+                assertThat(exported(buckets)).as("%s", nth).hasSameBinaryContentAs(snapshot);
             }
         }
     }
@@ -337,11 +356,12 @@ final class KvSnapshotTest {
     }
 
     /** Runs an import with a fault at the nth write. Returns whether the fault occurred. */
-    private boolean endsAt(InMemoryBuckets buckets, int nth, FaultyWrites.Fault fault, Path snapshot) {
+    private boolean endsAt(
+            InMemoryBuckets buckets, int nth, FaultyWrites.Fault fault, Path snapshot, KvImport.Chunk chunk) {
         FaultyWrites writes = new FaultyWrites(buckets.client());
         writes.plan(nth, fault);
         try (SnapshotFile source = open(snapshot);
-                KvSnapshotTarget target = InMemoryFollowing.target(buckets, writes)) {
+                KvSnapshotTarget target = InMemoryFollowing.target(buckets, writes, chunk)) {
             target.importFrom(source, ProgressListener.NONE);
         } catch (FaultyWrites.Died | StoreException e) {
             return true;
