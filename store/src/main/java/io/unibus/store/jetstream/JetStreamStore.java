@@ -29,6 +29,7 @@ import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.kv.EntryListener;
+import io.unibus.store.kv.GroupCommitter;
 import io.unibus.store.kv.HeapLimit;
 import io.unibus.store.kv.JetStreamReader;
 import io.unibus.store.kv.JetStreamWriter;
@@ -62,6 +63,9 @@ public final class JetStreamStore implements Store {
     private static final Set<Bucket> ROOMS = Set.of(Bucket.ROOMS);
 
     private final HeapLimit heap = HeapLimit.watch();
+    /** The longest time for which a change of a room waits for the one in flight, to be committed with others. */
+    private static final Duration MAX_GROUP_DELAY = Duration.ofMillis(20);
+
     private final BucketClient buckets;
     private final RoomView rooms;
     private final UserView users;
@@ -94,14 +98,16 @@ public final class JetStreamStore implements Store {
             Runnable release) {
         ChangeIds ids = new ChangeIds(options.random());
         MembershipProjector projector = new MembershipProjector(buckets, rooms, background);
+        GroupCommitter committer = new GroupCommitter(
+                puts -> buckets.writer().putAll(Bucket.ROOMS, puts), MAX_GROUP_DELAY, buckets.limit());
         this.buckets = buckets;
         this.rooms = rooms;
         this.users = users;
         this.options = options;
         this.keys = new RoomKeys(buckets);
         this.links = new RoomLinkEntries(buckets);
-        this.commits = new RoomCommits(buckets, rooms, keys, links, projector, ids);
-        this.creation = new RoomCreation(buckets, rooms, keys, links, projector, ids);
+        this.commits = new RoomCommits(buckets, committer, rooms, keys, links, projector, ids);
+        this.creation = new RoomCreation(buckets, committer, rooms, keys, links, projector, ids);
         this.deletion = new RoomDeletion(buckets, rooms, commits, background, ids);
         this.userWrites = new UserWrites(buckets, users, ids);
         this.reconciler = new Reconciler(

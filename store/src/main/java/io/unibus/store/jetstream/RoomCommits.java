@@ -11,8 +11,8 @@ import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.BatchPut;
-import io.unibus.store.kv.BucketWriter;
 import io.unibus.store.kv.Deadline;
+import io.unibus.store.kv.GroupCommitter;
 import io.unibus.store.kv.Precondition;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
@@ -38,6 +38,7 @@ final class RoomCommits {
     private static final Duration TIME_PER_KEY = Duration.ofMillis(2);
 
     private final BucketClient buckets;
+    private final GroupCommitter committer;
     private final RoomView view;
     private final RoomKeys keys;
     private final RoomLinkEntries links;
@@ -46,12 +47,14 @@ final class RoomCommits {
 
     RoomCommits(
             BucketClient buckets,
+            GroupCommitter committer,
             RoomView view,
             RoomKeys keys,
             RoomLinkEntries links,
             MembershipProjector projector,
             ChangeIds ids) {
         this.buckets = buckets;
+        this.committer = committer;
         this.view = view;
         this.keys = keys;
         this.links = links;
@@ -147,8 +150,7 @@ final class RoomCommits {
         try (RoomView.ChangeObserver observer = view.observe(write.id())) {
             OutcomeUnknownException unknown;
             try {
-                OptionalLong revision =
-                        BucketWriter.await(buckets.writer().putAll(Bucket.ROOMS, write.puts()), buckets.limit());
+                OptionalLong revision = committer.commit(write.puts(), deadline);
                 if (revision.isPresent()) {
                     return Optional.of(revision.getAsLong());
                 }

@@ -11,8 +11,8 @@ import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.BatchPut;
-import io.unibus.store.kv.BucketWriter;
 import io.unibus.store.kv.Deadline;
+import io.unibus.store.kv.GroupCommitter;
 import io.unibus.store.kv.Precondition;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
@@ -30,6 +30,7 @@ import java.util.OptionalLong;
  */
 final class RoomCreation {
     private final BucketClient buckets;
+    private final GroupCommitter committer;
     private final RoomView view;
     private final RoomKeys keys;
     private final RoomLinkEntries links;
@@ -38,12 +39,14 @@ final class RoomCreation {
 
     RoomCreation(
             BucketClient buckets,
+            GroupCommitter committer,
             RoomView view,
             RoomKeys keys,
             RoomLinkEntries links,
             MembershipProjector projector,
             ChangeIds ids) {
         this.buckets = buckets;
+        this.committer = committer;
         this.view = view;
         this.keys = keys;
         this.links = links;
@@ -130,8 +133,7 @@ final class RoomCreation {
         try (RoomView.ChangeObserver observer = view.observe(record.lastChange())) {
             OutcomeUnknownException unknown;
             try {
-                OptionalLong revision =
-                        BucketWriter.await(buckets.writer().putAll(Bucket.ROOMS, write.puts()), buckets.limit());
+                OptionalLong revision = committer.commit(write.puts(), deadline);
                 if (revision.isPresent()) {
                     return Outcome.done(record.at(revision.getAsLong()));
                 }
