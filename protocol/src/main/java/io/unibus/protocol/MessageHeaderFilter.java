@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /**
  * Removes malformed lines from the message headers in the byte stream of a NATS server. A server forwards headers
@@ -19,6 +20,7 @@ public final class MessageHeaderFilter {
     private static final byte[] WITH_HEADERS = ascii("HMSG ");
     private static final byte[] WITHOUT_HEADERS = ascii("MSG ");
     private static final byte[] END = ascii("\r\n");
+    private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
 
     /**
      * The maximum length of a control line that is parsed; longer ones pass unchanged. The longest relevant one has two
@@ -122,9 +124,7 @@ public final class MessageHeaderFilter {
     }
 
     private List<String> words() {
-        return List.of(new String(line, 0, lineLength, StandardCharsets.ISO_8859_1)
-                .strip()
-                .split("[ \\t]+"));
+        return List.of(BLANKS.split(new String(line, 0, lineLength, StandardCharsets.ISO_8859_1).strip()));
     }
 
     /** Returns the number at a position counted from the last word; 0 when there is none. */

@@ -1,28 +1,33 @@
 package io.unibus.protocol;
 
 import java.security.SecureRandom;
-import java.util.regex.Pattern;
 
 /** The permanent name of a room: 1 to 64 characters of {@code A-Z a-z 0-9 _ -}. Case matters. */
 public record RoomId(String value) implements Comparable<RoomId> {
     /** The 32 digits of generated ids, ordered by value: those of Crockford's base 32, in lower case. */
     public static final String DIGITS = "0123456789abcdefghjkmnpqrstvwxyz";
 
-    private static final Pattern FORM = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    private static final int MAX_LENGTH = 64;
     private static final int RANDOM_LENGTH = 26;
 
     /** @throws MalformedException when it has another form */
     public RoomId {
-        if (!FORM.matcher(value).matches()) {
+        if (value.isEmpty() || value.length() > MAX_LENGTH || !value.chars().allMatch(RoomId::isAllowed)) {
             throw new MalformedException("room-id", "a room id has 1 to 64 characters of A-Z a-z 0-9 _ -");
         }
     }
 
+    private static boolean isAllowed(int c) {
+        return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || c == '_' || c == '-';
+    }
+
     /** Returns a new id of 130 random bits. */
     public static RoomId random(SecureRandom random) {
+        byte[] bytes = new byte[RANDOM_LENGTH];
+        random.nextBytes(bytes);
         StringBuilder id = new StringBuilder(RANDOM_LENGTH);
-        for (int i = 0; i < RANDOM_LENGTH; i++) {
-            id.append(DIGITS.charAt(random.nextInt(DIGITS.length())));
+        for (byte next : bytes) {
+            id.append(DIGITS.charAt(Byte.toUnsignedInt(next) % DIGITS.length()));
         }
         return new RoomId(id.toString());
     }
