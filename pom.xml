@@ -45,7 +45,8 @@
     <!-- JUnit's tag of integration tests that the profile "long" adds. -->
     <excluded.tests>long</excluded.tests>
     <excluded.unit.tests/>
-    <unit.test.jvm.arguments/>
+    <!-- Most tests end before Java's second compiler has paid off. -->
+    <test.jit.arguments>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit.arguments>
     <!-- Set by the profile "coverage". -->
     <coverage.jvm.arguments/>
     <!-- sqlite-jdbc loads native code: JDK 24 and newer warn without it, JDK 17 accepts it. -->
@@ -342,7 +343,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{coverage.jvm.arguments} ${test.jvm.arguments} ${unit.test.jvm.arguments}</argLine>
+            <argLine>@{coverage.jvm.arguments} ${test.jvm.arguments} ${test.jit.arguments}</argLine>
             <excludedGroups>${excluded.unit.tests}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -352,7 +353,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>${test.jvm.arguments}</argLine>
+            <argLine>${test.jvm.arguments} ${test.jit.arguments}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
@@ -555,8 +556,6 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
         <excluded.unit.tests>thorough</excluded.unit.tests>
-        <!-- Short tests end before the second compiler has paid off. -->
-        <unit.test.jvm.arguments>-XX:TieredStopAtLevel=1</unit.test.jvm.arguments>
       </properties>
     </profile>
     <profile>

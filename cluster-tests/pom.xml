@@ -115,6 +115,8 @@
       <properties>
         <!-- A class needs both processors of a small machine for its nodes. -->
         <forkCount>1</forkCount>
+        <!-- Clients under load encrypt and sign, which is slow without the second compiler. -->
+        <test.jit.arguments>-XX:+UseSerialGC</test.jit.arguments>
       </properties>
     </profile>
   </profiles>
