@@ -30,6 +30,9 @@ final class ReplicaGrowthIT {
     @Test
     void threeBecomeFiveAndThreeAgain() {
         Cluster cluster = growUnderWrites(5, Settings.records() / 10, 3, 5);
+        try (Replicas replicas = Replicas.of(cluster)) {
+            replicas.awaitProjections(); // or a repair could change entries between the two readings
+        }
         Map<Bucket, ReplicaContent> before = contents(cluster, 5);
         cluster.stop();
         cluster.nodes().forEach(node -> node.option("--replicas", "3"));

@@ -6,6 +6,7 @@ import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamSubscription;
+import io.nats.client.KeyValue;
 import io.nats.client.Message;
 import io.nats.client.PullSubscribeOptions;
 import io.nats.client.api.AckPolicy;
@@ -13,8 +14,13 @@ import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
 import io.nats.client.api.DeliverPolicy;
+import io.nats.client.api.KeyValueEntry;
 import io.unibus.store.records.Bucket;
+import io.unibus.store.records.BucketKeys;
+import io.unibus.store.records.MembershipRecord;
+import io.unibus.store.records.RoomRecord;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +38,10 @@ final class Replicas implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(10);
     private static final Duration LIFE = Duration.ofMinutes(1);
+
+    /** The time within which each node has made two repairs. */
+    private static final Duration REPAIR_LIMIT = Duration.ofMinutes(3);
+
     private static final int ATTEMPTS = 300;
     private static final int BATCH = 2_000;
 
@@ -72,6 +82,49 @@ final class Replicas implements AutoCloseable {
                 throw new AssertionError("replicas of " + bucket.bucketName() + " differ: " + contents
                         + ", for example " + differences(contents));
             }
+        }
+    }
+
+    /**
+     * Waits until the buckets of members and of rooms by member agree with the rooms, none of which may have been deleted.
+     * A node that is stopped leaves the entries of its last changes to the next repair.
+     */
+    void awaitProjections() {
+        Map<String, String> members = new TreeMap<>();
+        Map<String, String> roomsByMember = new TreeMap<>();
+        values(Bucket.ROOMS, "room.>").values().forEach(json -> {
+            RoomRecord room = RoomRecord.fromJson(json.getBytes(StandardCharsets.UTF_8), 1);
+            room.state().members().forEach((endpoint, member) -> {
+                String value = new String(MembershipRecord.toJson(member), StandardCharsets.UTF_8);
+                members.put(BucketKeys.member(room.roomId(), endpoint), value);
+                roomsByMember.put(BucketKeys.roomByMember(endpoint, room.roomId()), value);
+            });
+        });
+        Await.until(
+                "the projections of all memberships",
+                REPAIR_LIMIT,
+                () -> values(Bucket.MEMBERS, ">").equals(members)
+                        && values(Bucket.ROOMS_BY_MEMBER, ">").equals(roomsByMember));
+    }
+
+    /** Returns the present records whose keys match a pattern, from any replica. */
+    private Map<String, String> values(Bucket bucket, String pattern) {
+        try {
+            KeyValue entries = connection.keyValue(bucket.bucketName());
+            Map<String, String> values = new TreeMap<>();
+            for (String key : entries.keys(pattern)) {
+                if (BucketKeys.isRecord(key)) {
+                    Optional.ofNullable(entries.get(key))
+                            .map(KeyValueEntry::getValueAsString)
+                            .ifPresent(value -> values.put(key, value));
+                }
+            }
+            return values;
+        } catch (IOException | JetStreamApiException e) {
+            throw new AssertionError(bucket.bucketName() + " cannot be read", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError("interrupted", e);
         }
     }
 
