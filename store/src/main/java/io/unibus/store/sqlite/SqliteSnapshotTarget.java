@@ -41,31 +41,28 @@ public final class SqliteSnapshotTarget implements SnapshotTarget, AutoCloseable
         return writer.write(session -> {
             // The state before this transaction. It stays current, because this transaction blocks other writers.
             try (SqliteSnapshotSource before = SqliteSnapshotSource.of(database, errors)) {
+                if (before.count() == 0 && source.count() > 0) {
+                    return importIntoEmpty(session, source, before, progress);
+                }
                 Comparison comparison = Comparison.between(source, before, progress);
                 if (comparison.isConflict() || comparison.isEqual()) {
                     return comparison;
                 }
-                return before.count() == 0
-                        ? importUnrecorded(session, source, before, comparison, progress)
-                        : write(session, source, before, comparison, progress);
+                return write(session, source, before, comparison.missing(), progress);
             }
         });
     }
 
     /**
-     * Imports without recording changes. For a million records, recording would take a third of the time, and few of
-     * the changes would be kept.
+     * Imports in one pass, since nothing can conflict, and without recording changes. For a million records, recording
+     * would take a third of the time, and few of the changes would be kept.
      */
-    private Comparison importUnrecorded(
-            SqliteSession session,
-            SnapshotSource source,
-            SqliteSnapshotSource before,
-            Comparison comparison,
-            ProgressListener progress)
+    private Comparison importIntoEmpty(
+            SqliteSession session, SnapshotSource source, SqliteSnapshotSource before, ProgressListener progress)
             throws SQLException {
         SqliteSchema.suspendChanges(session);
-        Comparison written = write(session, source, before, comparison, progress);
-        SqliteSchema.resumeChanges(session, comparison.missing());
+        Comparison written = write(session, source, before, source.count(), progress);
+        SqliteSchema.resumeChanges(session, written.missing());
         return written;
     }
 
@@ -73,12 +70,12 @@ public final class SqliteSnapshotTarget implements SnapshotTarget, AutoCloseable
             SqliteSession session,
             SnapshotSource source,
             SqliteSnapshotSource before,
-            Comparison comparison,
+            long total,
             ProgressListener progress) {
         long[] done = {0};
         return Comparison.between(source, before, ProgressListener.NONE, record -> {
             insert(session, record);
-            progress.at(ProgressListener.Step.WRITE, ++done[0], comparison.missing());
+            progress.at(ProgressListener.Step.WRITE, ++done[0], total);
         });
     }
 
