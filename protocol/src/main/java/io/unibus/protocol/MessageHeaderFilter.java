@@ -2,10 +2,7 @@ package io.unibus.protocol;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
-import java.util.regex.Pattern;
 
 /**
  * Removes malformed lines from the message headers in the byte stream of a NATS server. A server forwards headers
@@ -20,7 +17,7 @@ public final class MessageHeaderFilter {
     private static final byte[] WITH_HEADERS = ascii("HMSG ");
     private static final byte[] WITHOUT_HEADERS = ascii("MSG ");
     private static final byte[] END = ascii("\r\n");
-    private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
+    private static final byte[] NO_HEADERS = {};
 
     /**
      * The maximum length of a control line that is parsed; longer ones pass unchanged. The longest relevant one has two
@@ -32,11 +29,9 @@ public final class MessageHeaderFilter {
 
     private byte[] line = new byte[256];
     private int lineLength;
-    private byte[] headers = new byte[0];
-    private int headersLength;
+    private byte[] headers = NO_HEADERS;
     private int headersMissing;
-    private List<String> message = List.of();
-    /** The number of bytes that pass unchanged next: the rest of a payload and its line break. */
+    /** The number of bytes that pass unchanged after the headers: the rest of a payload and its line break. */
     private long unchangedBytes;
 
     private byte[] out = new byte[8 * 1024];
@@ -48,18 +43,17 @@ public final class MessageHeaderFilter {
         int at = offset;
         int end = offset + length;
         while (at < end) {
-            if (unchangedBytes > 0) {
+            if (headersMissing > 0) {
+                int count = Math.min(headersMissing, end - at);
+                readHeaders(bytes, at, count);
+                at += count;
+            } else if (unchangedBytes > 0) {
                 int count = (int) Math.min(unchangedBytes, end - at);
                 emit(bytes, at, count);
                 unchangedBytes -= count;
                 at += count;
-            } else if (headersMissing > 0) {
-                int count = Math.min(headersMissing, end - at);
-                readHeaders(bytes, at, count);
-                at += count;
             } else {
-                readLineByte(bytes[at]);
-                at++;
+                at = readLine(bytes, at, end);
             }
         }
     }
@@ -69,7 +63,7 @@ public final class MessageHeaderFilter {
      * unchanged, and the caller uses them as they are. Otherwise accepts none and returns false.
      */
     public boolean skipPayload(int length) {
-        boolean skips = length <= unchangedBytes && !hasOutput();
+        boolean skips = headersMissing == 0 && length <= unchangedBytes && !hasOutput();
         if (skips) {
             unchangedBytes -= length;
         }
@@ -89,31 +83,38 @@ public final class MessageHeaderFilter {
         return count;
     }
 
-    private void readLineByte(byte next) {
-        if (lineLength == line.length) {
-            line = Arrays.copyOf(line, 2 * line.length);
+    /** Accepts bytes up to the end of a control line, and returns the index of the first one after them. */
+    private int readLine(byte[] bytes, int from, int end) {
+        int last = Math.min(end, from + MAX_LINE - lineLength) - 1;
+        int at = from;
+        while (at < last && bytes[at] != '\n') {
+            at++;
         }
-        line[lineLength++] = next;
-        if (next == '\n') {
+        int count = at + 1 - from;
+        if (lineLength + count > line.length) {
+            line = Arrays.copyOf(line, 2 * (lineLength + count));
+        }
+        System.arraycopy(bytes, from, line, lineLength, count);
+        lineLength += count;
+        if (bytes[at] == '\n') {
             endLine();
-        } else if (lineLength >= MAX_LINE) {
+        } else if (lineLength == MAX_LINE) {
             emitLine();
         }
+        return at + 1;
     }
 
     private void endLine() {
         if (begins(line, lineLength, WITHOUT_HEADERS)) {
-            unchangedBytes = number(words(), 1) + END.length;
+            unchangedBytes = numberAt(wordBefore(lineLength)) + END.length;
         } else if (begins(line, lineLength, WITH_HEADERS)) {
-            message = words();
-            headersMissing = (int) number(message, 2);
-            headers = new byte[headersMissing];
-            headersLength = 0;
+            int totalAt = wordBefore(lineLength);
+            headersMissing = numberAt(wordBefore(totalAt));
+            unchangedBytes = Math.max(0, numberAt(totalAt) - headersMissing) + END.length;
             if (headersMissing > 0) {
-                lineLength = 0;
-                return; // wait for the rest of the headers
+                headers = new byte[headersMissing];
+                return; // the line is kept until its headers are there
             }
-            unchangedBytes = number(message, 1) + END.length;
         }
         emitLine();
     }
@@ -123,47 +124,80 @@ public final class MessageHeaderFilter {
         lineLength = 0;
     }
 
-    private List<String> words() {
-        return List.of(BLANKS.split(new String(line, 0, lineLength, StandardCharsets.ISO_8859_1).strip()));
+    /** Returns the index of the last word of the control line that begins before an index. */
+    private int wordBefore(int end) {
+        int at = end;
+        while (at > 0 && isBlank(line[at - 1])) {
+            at--;
+        }
+        while (at > 0 && !isBlank(line[at - 1])) {
+            at--;
+        }
+        return at;
     }
 
-    /** Returns the number at a position counted from the last word; 0 when there is none. */
-    private static long number(List<String> words, int fromEnd) {
-        try {
-            long number = Long.parseLong(words.get(Math.max(0, words.size() - fromEnd)));
-            return number >= 0 && number <= MAX_NUMBER ? number : 0;
-        } catch (NumberFormatException e) {
-            return 0;
+    /** Returns the number that a word of the control line is; 0 when it is none. */
+    private int numberAt(int word) {
+        long number = 0;
+        for (int at = word; !isBlank(line[at]); at++) { // the line ends with a line feed
+            number = 10 * number + line[at] - '0';
+            if (line[at] < '0' || line[at] > '9' || number > MAX_NUMBER) {
+                return 0;
+            }
         }
+        return (int) number;
+    }
+
+    private static boolean isBlank(byte next) {
+        return next == ' ' || next == '\t' || next == '\r' || next == '\n';
     }
 
     private void readHeaders(byte[] bytes, int offset, int count) {
-        System.arraycopy(bytes, offset, headers, headersLength, count);
-        headersLength += count;
+        System.arraycopy(bytes, offset, headers, headers.length - headersMissing, count);
         headersMissing -= count;
-        if (headersMissing == 0) {
-            long payloadLength = Math.max(0, number(message, 1) - headers.length);
-            byte[] repaired = repair(headers);
-            boolean withoutHeaders = repaired.length == 0;
-            List<String> words = new ArrayList<>(message.subList(0, message.size() - 2));
-            words.set(0, withoutHeaders ? "MSG" : "HMSG");
-            if (!withoutHeaders) {
-                words.add(String.valueOf(repaired.length));
-            }
-            words.add(String.valueOf(repaired.length + payloadLength));
-            byte[] control = (String.join(" ", words) + "\r\n").getBytes(StandardCharsets.ISO_8859_1);
-            emit(control, 0, control.length);
-            emit(repaired, 0, repaired.length);
-            headers = new byte[0];
-            unchangedBytes = payloadLength + END.length;
+        if (headersMissing > 0) {
+            return;
         }
+        if (isWellFormed(headers)) {
+            emitLine();
+            emit(headers, 0, headers.length);
+        } else {
+            emitWith(repair(headers));
+        }
+        headers = NO_HEADERS;
     }
 
-    /**
-     * Returns the same array when all lines are valid, otherwise a copy without the malformed ones; an empty array when
-     * none is valid.
-     */
-    static byte[] repair(byte[] headers) {
+    /** Outputs the control line with the lengths for other headers, and those. */
+    private void emitWith(byte[] repaired) {
+        int lengthsAt = Math.max(WITH_HEADERS.length, wordBefore(wordBefore(lineLength)));
+        long payloadLength = unchangedBytes - END.length;
+        byte[] operation = repaired.length == 0 ? WITHOUT_HEADERS : WITH_HEADERS;
+        byte[] lengths =
+                ascii((repaired.length == 0 ? "" : repaired.length + " ") + (repaired.length + payloadLength) + "\r\n");
+        emit(operation, 0, operation.length);
+        emit(line, WITH_HEADERS.length, lengthsAt - WITH_HEADERS.length);
+        emit(lengths, 0, lengths.length);
+        emit(repaired, 0, repaired.length);
+        lineLength = 0;
+    }
+
+    /** Returns whether headers consist of a status line, valid header lines and an empty line. */
+    private static boolean isWellFormed(byte[] headers) {
+        int end = endOfLine(headers, 0);
+        boolean valid = isStatus(headers, end);
+        while (valid) {
+            int at = end + END.length;
+            end = endOfLine(headers, at);
+            if (end == at) {
+                return end + END.length == headers.length;
+            }
+            valid = isHeader(headers, at, end);
+        }
+        return false;
+    }
+
+    /** Returns headers without their malformed lines; an empty array when no line is valid. */
+    private static byte[] repair(byte[] headers) {
         ByteArrayOutputStream kept = new ByteArrayOutputStream(headers.length);
         int at = endOfLine(headers, 0);
         boolean status = isStatus(headers, at);
@@ -181,11 +215,7 @@ public final class MessageHeaderFilter {
             at = end + END.length;
         }
         kept.writeBytes(END);
-        byte[] repaired = kept.toByteArray();
-        if (Arrays.equals(repaired, headers)) {
-            return headers;
-        }
-        return lines == 0 ? new byte[0] : repaired;
+        return lines == 0 ? NO_HEADERS : kept.toByteArray();
     }
 
     private static int endOfLine(byte[] headers, int from) {

@@ -16,6 +16,7 @@ final class MessageHeaderFilterTest {
     private static final String VALID = "INFO {\"a\":1}\r\nPING\r\nMSG a.b 1 5\r\nhe\r\no\r\nMSG a 1 r.s 0\r\n\r\n"
             + hmsg("NATS/1.0\r\nNats-Msg-Id: x\r\n\r\n", "HMSG in\r\npayload")
             + hmsg("NATS/1.0 204 EOB\r\nNats-Num-Pending: 0\r\n\r\n", "")
+            + hmsg("NATS/1.0\r\n\r\n", "without lines")
             + "+OK\r\n-ERR 'no'\r\nPONG\r\n";
 
     @ParameterizedTest
@@ -64,6 +65,28 @@ final class MessageHeaderFilterTest {
         assertThat(filter.skipPayload(6)).isFalse(); // the line after the payload begins in it
         assertThat(filter.skipPayload(5)).isTrue();
         assertThat(filter.skipPayload(1)).isFalse();
+    }
+
+    @Test
+    void headersAreNoPayloadHoweverTheyArrive() {
+        MessageHeaderFilter filter = new MessageHeaderFilter();
+        byte[] begin = "HMSG a 1 12 112\r\nNA".getBytes(StandardCharsets.ISO_8859_1);
+        filter.feed(begin, 0, begin.length);
+
+        assertThat(filter.skipPayload(1)).isFalse();
+    }
+
+    @Test
+    void repairKeepsTheReplySubject() {
+        assertThat(filtered("HMSG s\t1  r.1 3 \t7 \r\nbaddata\r\n", 3)).isEqualTo("MSG s\t1  r.1 4\r\ndata\r\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_000, 65_536, 1_000_000})
+    void overlongLinePassesUnchanged(int piece) {
+        String input = "INFO " + "x".repeat(200_000) + "\r\n" + VALID;
+
+        assertThat(filtered(input, piece)).isEqualTo(input);
     }
 
     @Test
