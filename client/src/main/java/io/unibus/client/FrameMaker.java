@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Makes frames from the messages in a room's outbox. Used by one thread at a time. */
 final class FrameMaker {
@@ -33,8 +34,17 @@ final class FrameMaker {
 
     /** Returns the next frame; empty when no message waits. Fails the receipts of messages that cannot be sent. */
     Optional<OutgoingFrame> next() {
+        return next(ids::next);
+    }
+
+    /** Returns the next frame like {@link #next()}, but without a message id, so that it is sent without headers. */
+    Optional<OutgoingFrame> nextWithoutId() {
+        return next(() -> "");
+    }
+
+    private Optional<OutgoingFrame> next(Supplier<String> id) {
         List<PendingMessage> messages = outbox.take(codec.batchesMessages());
-        return messages.isEmpty() ? Optional.empty() : make(ids.next(), messages);
+        return messages.isEmpty() ? Optional.empty() : make(id.get(), messages);
     }
 
     /** Returns a new frame with the same messages, sealed with the current key. */

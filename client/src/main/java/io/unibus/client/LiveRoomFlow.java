@@ -68,7 +68,8 @@ final class LiveRoomFlow implements RoomFlow {
      */
     @Override
     public Optional<OutgoingFrame> nextFrame() {
-        Optional<OutgoingFrame> frame = maker.next();
+        // An encrypted frame is identified by its session and number.
+        Optional<OutgoingFrame> frame = codec.detectsDuplicates() ? maker.nextWithoutId() : maker.next();
         if (dispatcher.wasSubscribed()) {
             frame.ifPresent(own -> queue.add(own.length(), () -> {
                 boolean unused = dispatcher.dispatch(own.bytes(), FramePlace.own(own.id()));

@@ -26,7 +26,7 @@ final class OutgoingFrame {
     /**
      * @param outbox that holds the messages
      * @param subject to which it is published
-     * @param id identifies it in the history
+     * @param id its {@code Nats-Msg-Id}; empty when it needs none
      * @param epoch whose key it is sealed with
      * @param repeatable returns whether the frame may be sent again now
      */
@@ -89,7 +89,7 @@ final class OutgoingFrame {
 
     /** Publishes the frame on the connection with the given generation, and returns whether that accepted it. */
     boolean publishOn(BusConnection bus, String generation) {
-        return bus.publish(generation, subject, new Headers().put(MESSAGE_ID, id), bytes);
+        return bus.publish(generation, subject, id.isEmpty() ? null : new Headers().put(MESSAGE_ID, id), bytes);
     }
 
     void complete(Receipt receipt) {

@@ -35,6 +35,16 @@ final class LiveRoomFlowTest {
     }
 
     @Test
+    void onlyPlainFramesHaveAMessageId() {
+        outbox.add(FrameMessage.ofText("a"));
+        assertThat(flow.nextFrame().orElseThrow().id()).isEmpty();
+
+        codec.detectsDuplicates = false;
+        outbox.add(FrameMessage.ofText("b"));
+        assertThat(flow.nextFrame().orElseThrow().id()).hasSize(32);
+    }
+
+    @Test
     void aPlainFrameThatTheServerReturnsIsNotHandledAgain() {
         codec.detectsDuplicates = false;
         outbox.add(FrameMessage.ofText("a"));
