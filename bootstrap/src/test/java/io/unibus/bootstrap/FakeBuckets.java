@@ -22,6 +22,7 @@ public final class FakeBuckets implements BucketAdmin {
     int servers = 3;
     boolean metaLeader = true;
     public boolean quorum = true;
+    public int confirmations;
     boolean formed;
     long lag;
     public Consumer<Duration> silence = limit -> {};
@@ -59,6 +60,7 @@ public final class FakeBuckets implements BucketAdmin {
 
     @Override
     public boolean confirm(Bucket bucket, Duration limit) {
+        confirmations++;
         if (!quorum) {
             silence.accept(limit);
         }

@@ -3,14 +3,16 @@ package io.unibus.node;
 import dagger.Module;
 import dagger.Provides;
 import io.unibus.node.audit.AuditLog;
-import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.history.RoomHistories;
+import io.unibus.protocol.Endpoint;
 import io.unibus.store.Store;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import javax.inject.Singleton;
 
@@ -29,7 +31,7 @@ final class ControlModule {
             NodeConfig config,
             DenialCounter denials,
             AuditLog auditLog,
-            NodeBus bus,
+            Consumer<Set<Endpoint>> hints,
             RoomHistories histories) {
         return new ControlPlane(
                 store,
@@ -40,7 +42,7 @@ final class ControlModule {
                 config.busAuth(),
                 denials,
                 auditLog,
-                bus::hint,
+                hints,
                 histories);
     }
 

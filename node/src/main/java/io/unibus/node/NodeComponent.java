@@ -11,6 +11,7 @@ import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.node.host.NodeInfo;
+import io.unibus.node.http.HttpModule;
 import io.unibus.node.http.HttpServer;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.Store;
@@ -19,7 +20,15 @@ import javax.inject.Singleton;
 
 /** The object graph of a node. Each part is created when first requested, and started by {@link Node}. */
 @Singleton
-@Component(modules = {PlatformModule.class, StoreModule.class, ClusterModule.class, ControlModule.class})
+@Component(
+        modules = {
+            PlatformModule.class,
+            BusModule.class,
+            StoreModule.class,
+            ClusterModule.class,
+            ControlModule.class,
+            HttpModule.class
+        })
 interface NodeComponent {
     NodeBus bus();
 

@@ -24,12 +24,6 @@ public final class NodeStore {
 
     private NodeStore() {}
 
-    /** Opens the replicated store over a bus whose buckets exist. Its views fill in the background. */
-    public static Store openReplicated(
-            ConnectionSource connections, String node, Duration opTimeout, Duration maxStaleness) {
-        return JetStreamStore.open(connections, JetStreamStoreOptions.of(node, opTimeout, maxStaleness));
-    }
-
     /** Opens the allowlist of a cluster for a command on this host. */
     public static UserStore openReplicatedUsers(ConnectionSource connections, Duration opTimeout) {
         return JetStreamStore.openUsers(connections, JetStreamStoreOptions.of(COMMAND_BARRIER, opTimeout, opTimeout));

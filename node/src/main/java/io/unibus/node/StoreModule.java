@@ -3,14 +3,16 @@ package io.unibus.node;
 import dagger.Module;
 import dagger.Provides;
 import io.unibus.embeddednats.StoreSize;
-import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
-import io.unibus.node.config.StoreKind;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.store.Store;
+import io.unibus.store.jetstream.JetStreamStore;
+import io.unibus.store.jetstream.JetStreamStoreOptions;
+import io.unibus.store.kv.ConnectionSource;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import javax.inject.Named;
 import javax.inject.Singleton;
 
 /** Provides the store of the node, and the histories of rooms beside it. */
@@ -20,19 +22,27 @@ final class StoreModule {
 
     @Provides
     @Singleton
-    static Store store(NodeConfig config, NodeBus bus) {
-        return config.store() == StoreKind.KV
-                ? NodeStore.openReplicated(
-                        bus::controlConnection, config.name(), config.opTimeout(), config.maxStaleness())
-                : NodeStore.open(config.dataDir(), config.opTimeout());
+    static Store store(
+            NodeConfig config, @Named(BusModule.CONTROL) ConnectionSource account, Optional<ClusterKeeper> cluster) {
+        if (cluster.isEmpty()) {
+            return NodeStore.open(config.dataDir(), config.opTimeout());
+        }
+        return JetStreamStore.open(
+                account,
+                JetStreamStoreOptions.of(config.name(), config.opTimeout(), config.maxStaleness()),
+                cluster.get()::recordStoreWrite);
     }
 
     @Provides
     @Singleton
     static RoomHistories histories(
-            NodeConfig config, Store store, NodeBus bus, Optional<ClusterKeeper> cluster, LongSupplier nanoTime) {
+            NodeConfig config,
+            Store store,
+            @Named(BusModule.HISTORY) ConnectionSource account,
+            Optional<ClusterKeeper> cluster,
+            LongSupplier nanoTime) {
         return RoomHistories.over(
-                bus::historyConnection,
+                account,
                 store,
                 () -> cluster.map(ClusterKeeper::replicas).orElse(1),
                 () -> cluster.map(ClusterKeeper::isLeading).orElse(true),

@@ -23,10 +23,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks twice a second, by a small write, whether this node has a quorum. Stops the node's own server while it is
- * isolated from a majority that may be working without it (self-fencing); {@link SelfFencingPolicy} decides when. Does
- * not confirm reads, which is the task of the store's read barriers. Thread-safe; started when the store is open, or
- * before and then again; closed by whoever started it.
+ * Checks twice a second, by a small write, whether this node has a quorum, unless the writes of its store show that.
+ * Stops the node's own server while it is isolated from a majority that may be working without it (self-fencing); {@link
+ * SelfFencingPolicy} decides when. Does not confirm reads, which is the task of the store's read barriers. Thread-safe;
+ * started when the store is open, or before and then again; closed by whoever started it.
  */
 public final class IsolationGuard implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(IsolationGuard.class);
@@ -62,6 +62,7 @@ public final class IsolationGuard implements AutoCloseable {
     private final AtomicLong unconfirmed = new AtomicLong();
     private volatile Optional<String> suspended = Optional.empty();
     private volatile long lastConfirmed;
+    private volatile long lastStoreWrite;
     private volatile boolean opening;
 
     private final SelfFencingPolicy policy = new SelfFencingPolicy();
@@ -127,6 +128,7 @@ public final class IsolationGuard implements AutoCloseable {
         this.membership = membership;
         this.child = child;
         this.timing = timing;
+        this.lastStoreWrite = timing.nanoTime().getAsLong();
     }
 
     /**
@@ -156,6 +158,16 @@ public final class IsolationGuard implements AutoCloseable {
     void opened() {
         lastConfirmed = timing.nanoTime().getAsLong();
         opening = false;
+    }
+
+    /**
+     * Records that a quorum acknowledged a write of this node's store, which spares the guard one of its own. The writes of
+     * other nodes do not count: a node may receive them and still be unable to send.
+     *
+     * @param begunNanos the {@link System#nanoTime} at which the write began
+     */
+    public void recordStoreWrite(long begunNanos) {
+        lastStoreWrite = begunNanos;
     }
 
     /** Returns the reason why the server is stopped at the moment, as a sentence; empty if it is not stopped. */
@@ -218,14 +230,28 @@ public final class IsolationGuard implements AutoCloseable {
         if (open && policy.isOpening()) {
             policy.confirmed(lastConfirmed);
         }
-        if (open && !policy.isSuspended() && now - lastAttempt >= CONFIRM_EVERY_NANOS) {
-            lastAttempt = now;
-            confirm(now);
+        if (open && !policy.isSuspended()) {
+            confirmIfDue(now);
         }
         if (policy.isSuspicious(timing.nanoTime().getAsLong())) {
             decide(probes.probe(peers.others()));
         } else if (open && now - lastIntroduction >= INTRODUCE_EVERY_NANOS) {
             introduce(now);
+        }
+    }
+
+    private void confirmIfDue(long now) {
+        long written = lastStoreWrite;
+        if (written - lastConfirmed > 0) {
+            lastConfirmed = written;
+            // It counts as a write of the check before it, or a partition would be noticed up to one period later.
+            long check = written - Duration.ofMillis(PERIOD_MILLIS).toNanos();
+            policy.confirmed(check);
+            lastAttempt = check - lastAttempt > 0 ? check : lastAttempt;
+        }
+        if (now - lastAttempt >= CONFIRM_EVERY_NANOS) {
+            lastAttempt = now;
+            confirm(now);
         }
     }
 

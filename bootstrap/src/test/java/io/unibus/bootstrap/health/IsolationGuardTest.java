@@ -20,6 +20,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IsolationGuardTest {
     private static final PeerAddress SELF = new PeerAddress("127.0.0.1", 1);
@@ -204,6 +206,36 @@ class IsolationGuardTest {
         assertThat(probes).isZero();
         assertThat(child).isEmpty();
         assertThat(guard.unconfirmedWrites()).isZero();
+    }
+
+    @Test
+    void writesOnlyWhileTheStoreDoesNot() throws InterruptedException {
+        buckets.confirmations = 0;
+        for (int period = 0; period < 20; period++) {
+            guard.recordStoreWrite(time.elapsed().minusMillis(100).toNanos());
+            tick(Duration.ofMillis(250));
+        }
+        assertThat(buckets.confirmations).isZero();
+        assertThat(probes).isZero();
+        assertThat(guard.sinceConfirmed()).isEqualTo(Duration.ofMillis(350));
+
+        tick(Duration.ofSeconds(2));
+        assertThat(buckets.confirmations).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 125, 249, 250})
+    void noticesAPartitionAsSoonAfterAWriteOfTheStore(int millisBeforeCheck) throws InterruptedException {
+        Duration partitionedAt = time.elapsed().minusMillis(millisBeforeCheck);
+        guard.recordStoreWrite(partitionedAt.toNanos());
+        buckets.quorum = false;
+        others = ProbeResult.Status.UNREACHABLE;
+        guard.tick();
+        while (child.isEmpty()) {
+            time.pass(Duration.ofMillis(250));
+            guard.tick();
+            assertThat(time.elapsed().minus(partitionedAt)).isLessThan(Duration.ofMillis(2500));
+        }
     }
 
     @Test

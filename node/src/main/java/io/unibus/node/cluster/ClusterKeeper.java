@@ -313,6 +313,11 @@ public final class ClusterKeeper implements AutoCloseable {
         startPart(writeStalls, writeStalls::start);
     }
 
+    /** Records an acknowledged write of the store; see {@link IsolationGuard#recordStoreWrite}. */
+    public void recordStoreWrite(long begunNanos) {
+        guard.recordStoreWrite(begunNanos);
+    }
+
     /** Publishes the URLs of this node in its heartbeats. */
     void serves(String http, String nats) {
         httpUrl = http;

@@ -5,17 +5,13 @@ import io.undertow.server.HttpHandler;
 import io.undertow.server.handlers.GracefulShutdownHandler;
 import io.undertow.server.handlers.HttpContinueReadHandler;
 import io.unibus.embeddednats.HostPort;
-import io.unibus.node.config.NodeConfig;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
-import io.unibus.node.tls.NodeTls;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
-import javax.inject.Inject;
-import javax.inject.Singleton;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +24,6 @@ import org.xnio.Sequence;
  * Runs the HTTP listeners with their limits and time-outs. Started once. {@link #close} stops accepting requests, waits
  * for those in progress, and then closes all connections.
  */
-@Singleton
 public final class HttpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpServer.class);
 
@@ -50,11 +45,6 @@ public final class HttpServer implements AutoCloseable {
     private @Nullable HttpListeners listeners;
     private @Nullable AcceptGate gate;
     private boolean closed;
-
-    @Inject
-    HttpServer(NodeConfig config, NodeTls tls, RequestDispatcher dispatcher) {
-        this(config.http(), config.httpNames(), config.admin(), tls.serverContext(), dispatcher, HttpLimits.DEFAULT);
-    }
 
     /**
      * @param names the names that clients may use for this node, besides its address

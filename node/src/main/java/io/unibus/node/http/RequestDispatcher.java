@@ -6,20 +6,16 @@ import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.StatusCodes;
-import io.unibus.node.config.NodeConfig;
-import io.unibus.node.config.StoreKind;
 import io.unibus.store.NonBlockingReads;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.kv.ClockReading;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import javax.inject.Inject;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,12 +49,6 @@ final class RequestDispatcher implements HttpHandler {
     private final AtomicInteger inProgress = new AtomicInteger();
     private final UnsentAnswers unsent;
 
-    @Inject
-    RequestDispatcher(
-            ApiRoutes routes, HttpMetrics metrics, LongSupplier nanoTime, InstantSource wallClock, NodeConfig config) {
-        this(routes, metrics, nanoTime, wallClock, HttpLimits.DEFAULT, maxReadAge(config));
-    }
-
     /**
      * @param maxReadAge the age, from the begin of the request, at which the answer to a read is too old to be sent
      */
@@ -76,14 +66,6 @@ final class RequestDispatcher implements HttpHandler {
         this.wallClock = wallClock;
         this.limits = limits;
         this.unsent = new UnsentAnswers(limits.answer());
-    }
-
-    /**
-     * Returns the age at which the answer to a read is too old. In a cluster, other nodes can have changed the data
-     * meanwhile, for instance while this process was paused or its machine suspended.
-     */
-    private static Duration maxReadAge(NodeConfig config) {
-        return config.store() == StoreKind.KV ? config.opTimeout() : ChronoUnit.FOREVER.getDuration();
     }
 
     @Override

@@ -49,6 +49,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -131,17 +132,30 @@ public final class JetStreamStore implements Store {
      *     the store
      */
     public static JetStreamStore open(ConnectionSource connections, JetStreamStoreOptions options) {
-        return open(connections, options, EnumSet.of(Bucket.USERS, Bucket.ROOMS));
+        return open(connections, options, begun -> {});
+    }
+
+    /**
+     * Opens a store that reports the writes that a quorum acknowledged, except those of its read barriers.
+     *
+     * @param onAcknowledged gets the time at which each of them began, by the clock of the options; must not block
+     */
+    public static JetStreamStore open(
+            ConnectionSource connections, JetStreamStoreOptions options, LongConsumer onAcknowledged) {
+        return open(connections, options, onAcknowledged, EnumSet.of(Bucket.USERS, Bucket.ROOMS));
     }
 
     /** Opens only the users: reads no rooms and repairs nothing, which is enough for a command. */
     public static UserStore openUsers(ConnectionSource connections, JetStreamStoreOptions options) {
-        return open(connections, options, USERS);
+        return open(connections, options, begun -> {}, USERS);
     }
 
     /** @param viewed the buckets that are read into memory */
     private static JetStreamStore open(
-            ConnectionSource connections, JetStreamStoreOptions options, Set<Bucket> viewed) {
+            ConnectionSource connections,
+            JetStreamStoreOptions options,
+            LongConsumer onAcknowledged,
+            Set<Bucket> viewed) {
         RoomView rooms = new RoomView();
         UserView users = new UserView();
         Map<Bucket, EntryListener> views = new EnumMap<>(Map.of(Bucket.ROOMS, rooms, Bucket.USERS, users));
@@ -159,7 +173,7 @@ public final class JetStreamStore implements Store {
             byBucket.put(bucket, barriers.of(bucket));
         }
         BucketClient buckets = new BucketClient(
-                new JetStreamWriter(connections, barriers.timer(), options.nanoTime(), timeout),
+                new JetStreamWriter(connections, barriers.timer(), options.nanoTime(), timeout, onAcknowledged),
                 new JetStreamReader(connections, options.nanoTime(), timeout),
                 byBucket,
                 timeout.plusSeconds(1),

@@ -24,6 +24,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ public final class JetStreamWriter implements BucketWriter {
     private final TaskTimer timer;
     private final LongSupplier nanoTime;
     private final Duration timeout;
+    private final LongConsumer onAcknowledged;
     private final Semaphore permits = new Semaphore(IN_FLIGHT);
     /** Copies of writes with a precondition, in the order in which they were sent. */
     private final Queue<Copy> copies = new ConcurrentLinkedQueue<>();
@@ -66,10 +68,25 @@ public final class JetStreamWriter implements BucketWriter {
      * @param timeout the operation timeout: how long a write may take with all its attempts
      */
     public JetStreamWriter(ConnectionSource connections, TaskTimer timer, LongSupplier nanoTime, Duration timeout) {
+        this(connections, timer, nanoTime, timeout, begun -> {});
+    }
+
+    /**
+     * Creates a writer that reports its successes.
+     *
+     * @param onAcknowledged gets the {@code nanoTime} at which each acknowledged write began; must not block
+     */
+    public JetStreamWriter(
+            ConnectionSource connections,
+            TaskTimer timer,
+            LongSupplier nanoTime,
+            Duration timeout,
+            LongConsumer onAcknowledged) {
         this.sender = new RequestSender(connections);
         this.timer = timer;
         this.nanoTime = nanoTime;
         this.timeout = timeout;
+        this.onAcknowledged = onAcknowledged;
     }
 
     /** Returns the number of writes that are not answered yet. */
@@ -180,7 +197,8 @@ public final class JetStreamWriter implements BucketWriter {
         private final KvBucket bucket;
         private final List<BatchPut> puts;
         private final boolean repeatable;
-        private final long deadline = nanoTime.getAsLong() + timeout.toNanos();
+        private final long begun = nanoTime.getAsLong();
+        private final long deadline = begun + timeout.toNanos();
         private final CompletableFuture<OptionalLong> result = new CompletableFuture<>();
         private final AtomicInteger sent = new AtomicInteger();
         /** The number of copies whose outcome is unknown. */
@@ -294,6 +312,7 @@ public final class JetStreamWriter implements BucketWriter {
                 fail(unknown("the answer is not an acknowledgement of " + bucket.stream(), null));
                 return;
             }
+            onAcknowledged.accept(begun);
             result.complete(OptionalLong.of(revision));
         }
 

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -166,6 +167,21 @@ class JetStreamWriterIT {
         CompletableFuture<OptionalLong> put = writer.put(BUCKET, "a", new byte[1], Precondition.NOTHING);
         Servers.createBucket(connection, BUCKET, 1);
         assertThat(put.join()).hasValue(1);
+    }
+
+    @Test
+    void reportsWhenEachAcknowledgedWriteBegan() {
+        AtomicLong clock = new AtomicLong(7);
+        List<Long> reported = new CopyOnWriteArrayList<>();
+        Connection slow = observed(() -> {
+            clock.incrementAndGet();
+            return false;
+        });
+        writer = new JetStreamWriter(() -> slow, TaskTimer.on(executor), clock::get, OPERATION, reported::add);
+
+        assertThat(put("a", "1", Precondition.ABSENT)).isPresent();
+        assertThat(put("a", "2", Precondition.ABSENT)).isEmpty();
+        assertThat(reported).containsExactly(7L);
     }
 
     @Test

@@ -1,0 +1,39 @@
+package io.unibus.node.http;
+
+import dagger.Module;
+import dagger.Provides;
+import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.StoreKind;
+import io.unibus.node.tls.NodeTls;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.function.LongSupplier;
+import javax.inject.Singleton;
+
+/** Provides the HTTP server with the addresses and limits of the node. */
+@Module
+public final class HttpModule {
+    private HttpModule() {}
+
+    @Provides
+    @Singleton
+    static HttpServer httpServer(NodeConfig config, NodeTls tls, RequestDispatcher dispatcher) {
+        return new HttpServer(
+                config.http(), config.httpNames(), config.admin(), tls.serverContext(), dispatcher, HttpLimits.DEFAULT);
+    }
+
+    @Provides
+    static RequestDispatcher dispatcher(
+            ApiRoutes routes, HttpMetrics metrics, LongSupplier nanoTime, InstantSource wallClock, NodeConfig config) {
+        return new RequestDispatcher(routes, metrics, nanoTime, wallClock, HttpLimits.DEFAULT, maxReadAge(config));
+    }
+
+    /**
+     * Returns the age at which the answer to a read is too old. In a cluster, other nodes can have changed the data
+     * meanwhile, for instance while this process was paused or its machine suspended.
+     */
+    private static Duration maxReadAge(NodeConfig config) {
+        return config.store() == StoreKind.KV ? config.opTimeout() : ChronoUnit.FOREVER.getDuration();
+    }
+}
