@@ -102,10 +102,7 @@ public final class JsonObject {
     public Instant requiredInstant(String name) {
         String text = requiredString(name);
         try {
-            if (text.startsWith("+") || text.startsWith("-")) {
-                throw new DateTimeException("the year has other than four digits");
-            }
-            return Instant.parse(text);
+            return TimeText.parse(text);
         } catch (DateTimeException e) {
             throw wrongType(name, "a time like 2026-11-21T08:50:00Z");
         }
@@ -156,9 +153,9 @@ public final class JsonObject {
 
     /** Throws when the object has a field that was never read. Call it after reading all known fields. */
     public void refuseUnknownFields() {
-        Set<String> unknown = new TreeSet<>(fields.keySet());
-        unknown.removeAll(readFields);
-        if (!unknown.isEmpty()) {
+        if (!readFields.containsAll(fields.keySet())) {
+            Set<String> unknown = new TreeSet<>(fields.keySet());
+            unknown.removeAll(readFields);
             throw malformed("unknown field " + path + String.join(", " + path, unknown) + "; known are "
                     + String.join(", ", readFields));
         }

@@ -45,7 +45,7 @@ public final class JsonWriter {
 
     /** Writes a time as RFC 3339, in UTC. */
     public void field(String name, Instant value) {
-        field(name, value.toString());
+        field(name, TimeText.format(value));
     }
 
     public void strings(String name, List<String> values) {

@@ -12,13 +12,9 @@ public record RoomId(String value) implements Comparable<RoomId> {
 
     /** @throws MalformedException when it has another form */
     public RoomId {
-        if (value.isEmpty() || value.length() > MAX_LENGTH || !value.chars().allMatch(RoomId::isAllowed)) {
+        if (value.isEmpty() || value.length() > MAX_LENGTH || !Subject.isToken(value, 0, value.length())) {
             throw new MalformedException("room-id", "a room id has 1 to 64 characters of A-Z a-z 0-9 _ -");
         }
-    }
-
-    private static boolean isAllowed(int c) {
-        return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || (c >= 'A' && c <= 'Z') || c == '_' || c == '-';
     }
 
     /** Returns a new id of 130 random bits. */
