@@ -54,7 +54,7 @@ final class RecordCache implements AutoCloseable {
      * on that of another thread.
      */
     private long checkedNanos = System.nanoTime();
-    /** True while a detected commit is not attributed to a writer yet, see {@link #areAllOwnCommits}. */
+    /** True while a detected commit is not attributed to a writer yet, see {@link #attributeCommits}. */
     private boolean commitDetected;
 
     private boolean closed;
@@ -107,6 +107,25 @@ final class RecordCache implements AutoCloseable {
         }
     }
 
+    /**
+     * Attributes all commits so far. Without this, the cache could not be used while one write follows the other.
+     *
+     * @param found the writer's count of foreign commits; see {@link TransactionWriter#onBegin}
+     */
+    void transactionBegun(long found) {
+        lock.lock();
+        try {
+            if (versionSession != null) {
+                boolean unused = hasNewCommits(versionSession, Duration.ZERO);
+                attributeCommits(found);
+            }
+        } catch (SQLException e) {
+            commitDetected = true; // the next check finds out, or reports the failure
+        } finally {
+            lock.unlock();
+        }
+    }
+
     @Override
     public void close() {
         lock.lock();
@@ -127,10 +146,7 @@ final class RecordCache implements AutoCloseable {
         long before;
         lock.lock();
         try {
-            if (!isCheckedSince(arrived)) {
-                check();
-            }
-            if (records.knows(key)) {
+            if ((isCheckedSince(arrived) || check()) && records.knows(key)) {
                 return records.get(key);
             }
             before = invalidations;
@@ -177,8 +193,11 @@ final class RecordCache implements AutoCloseable {
         return checkedNanos - arrived > 0;
     }
 
-    /** Checks for commits since the last check. If the check fails, everything is invalidated. */
-    private void check() {
+    /**
+     * Checks for commits since the last check, and returns whether the cache may be used. It may not while the writer is
+     * busy with a commit whose records it has not invalidated yet. If the check fails, everything is invalidated.
+     */
+    private boolean check() {
         long begun = System.nanoTime();
         boolean sound = false;
         try {
@@ -190,9 +209,14 @@ final class RecordCache implements AutoCloseable {
                 inUseUntil = LockDeadline.in(IN_USE_VALIDITY);
             }
             commitDetected |= hasNewCommits(versionSession(), timeout);
-            sound = !commitDetected || areAllOwnCommits();
-            commitDetected = false;
-            checkedNanos = begun;
+            if (commitDetected) {
+                writer.foreignCommits().ifPresent(this::attributeCommits);
+            }
+            if (!commitDetected) {
+                checkedNanos = begun;
+            }
+            sound = true;
+            return !commitDetected;
         } catch (SQLException e) {
             closeVersionSession();
             throw errors.notCommitted(e);
@@ -230,14 +254,16 @@ final class RecordCache implements AutoCloseable {
     }
 
     /**
-     * Returns whether all new commits were made by this process's writer, which invalidates records itself. Returns
-     * false while the writer is busy, because it may have committed records that it has not invalidated yet.
+     * Invalidates everything if other processes have committed. This process's writer invalidates its records itself.
+     *
+     * @param found the writer's count of foreign commits, taken after the last commit that was detected here
      */
-    private boolean areAllOwnCommits() {
-        OptionalLong found = writer.foreignCommits();
-        boolean all = found.isPresent() && found.getAsLong() == foreignCommits;
-        foreignCommits = found.orElse(foreignCommits);
-        return all;
+    private void attributeCommits(long found) {
+        if (found != foreignCommits) {
+            forgetAll();
+        }
+        foreignCommits = found;
+        commitDetected = false;
     }
 
     private SqliteSession versionSession() {

@@ -70,7 +70,9 @@ public final class SqliteStore implements Store {
         DatabaseFile database = new DatabaseFile(path, errors, operationTimeout);
         TransactionWriter writer = new TransactionWriter(database, errors, operationTimeout, database.prepare());
         ReadConnections readers = new ReadConnections(database, errors, operationTimeout);
-        return new SqliteStore(writer, readers, new RecordCache(database, errors, operationTimeout, readers, writer));
+        RecordCache cache = new RecordCache(database, errors, operationTimeout, readers, writer);
+        writer.onBegin(cache::transactionBegun);
+        return new SqliteStore(writer, readers, cache);
     }
 
     /** Returns the writer, for tests. */

@@ -15,6 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class TransactionWriter {
     private long lastCommitted;
     private long foreignCommits;
     private long reportedForeignCommits;
+    private volatile LongConsumer onBegin = foreignCommits -> {};
     private volatile boolean closed;
 
     TransactionWriter(DatabaseFile file, SqliteErrors errors, Duration timeout, SqliteSession session) {
@@ -47,6 +49,14 @@ final class TransactionWriter {
         this.timeout = timeout;
         this.session = session;
         this.logKey = file.logKey();
+    }
+
+    /**
+     * Sets the listener that gets the number of {@link #foreignCommits} at the begin of each transaction. No connection can
+     * commit while it runs, and all earlier writes have ended. It must not throw.
+     */
+    void onBegin(LongConsumer listener) {
+        onBegin = listener;
     }
 
     /** Runs {@code work} in a transaction, which is durable on return. A transaction without changes is rolled back. */
@@ -65,11 +75,7 @@ final class TransactionWriter {
         waiting.add(request);
         while (!request.isDone()) {
             if (mayWrite() && lock.tryLock()) {
-                try {
-                    writeWaiting();
-                } finally {
-                    release();
-                }
+                writeWaitingAndRelease();
             } else if (!request.awaitTurn()) {
                 if (waiting.remove(request)) {
                     wakeNext(); // this thread may have been woken in its place
@@ -83,15 +89,25 @@ final class TransactionWriter {
         return request.await();
     }
 
-    /**
-     * Writes all waiting requests in one transaction, with one sync of the disk. If that fails, writes each in a
-     * transaction of its own, so that each gets its own result.
-     */
-    private void writeWaiting() {
+    /** Writes the waiting requests. Wakes their threads last, since these would take the processors from the next writer. */
+    private void writeWaitingAndRelease() {
         List<WriteRequest<?>> group = new ArrayList<>();
-        for (WriteRequest<?> next = waiting.poll(); next != null; next = waiting.poll()) {
-            group.add(next);
+        try {
+            for (WriteRequest<?> next = waiting.poll(); next != null; next = waiting.poll()) {
+                group.add(next);
+            }
+            writeGroup(group);
+        } finally {
+            release();
+            group.forEach(WriteRequest::wake);
         }
+    }
+
+    /**
+     * Writes requests in one transaction, with one sync of the disk. If that fails, writes each in a transaction of its
+     * own, so that each gets its own result.
+     */
+    private void writeGroup(List<WriteRequest<?>> group) {
         if (closed) {
             group.forEach(request -> request.fail(errors.closed(null)));
             return;
@@ -295,6 +311,8 @@ final class TransactionWriter {
             session.forgetChanges();
             session.run("BEGIN IMMEDIATE");
             requireNotMigrated();
+            foreignCommits += session.hasForeignCommits() ? 1 : 0;
+            onBegin.accept(foreignCommits);
             before = session.number(LAST_WRITE);
             result = work.run(session);
             if (!session.hasChanges()) {

@@ -34,17 +34,15 @@ final class WriteRequest<T> {
         result = work.run(session);
     }
 
-    /** Completes the request after its transaction is durable. */
+    /** Completes the request after its transaction is durable. Call {@link #wake} afterwards, as after {@link #fail}. */
     void succeed() {
         onEnd.run();
         outcome.complete(result);
-        wake();
     }
 
     void fail(Throwable failure) {
         onEnd.run();
         outcome.completeExceptionally(failure);
-        wake();
     }
 
     boolean isDone() {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +73,46 @@ final class RecordCacheTest {
         assertThat(room(store)).as("after own writes elsewhere").isSameAs(read);
         assertThat(invite(store, 2)).isPresent();
         assertThat(room(store).members()).hasSize(2);
+    }
+
+    @Test
+    void recordStaysCachedWhileOneWriteFollowsTheOther() {
+        done(store.createRoom(openRoom(ROOM, endpoint(1))));
+        RoomState read = room(store);
+        done(store.createRoom(openRoom(OTHER_ROOM, endpoint(1))));
+
+        assertThat(roomDuringAWrite()).isSameAs(read);
+    }
+
+    @Test
+    void commitOfAnotherStoreIsSeenDuringAWrite() {
+        done(store.createRoom(openRoom(ROOM, endpoint(1))));
+        assertThat(room(store).members()).hasSize(1);
+        assertThat(invite(other, 2)).isPresent();
+
+        assertThat(roomDuringAWrite().members()).hasSize(2);
+    }
+
+    @Test
+    void ownCommitIsSeenBeforeTheWriterHasInvalidatedItsRecord() {
+        RoomState created = done(store.createRoom(openRoom(ROOM, endpoint(1))));
+        assertThat(room(store)).isEqualTo(created);
+        List<RoomState> seen = new ArrayList<>();
+
+        Optional<RoomState> committed = store.writer()
+                .write(
+                        session -> RoomRows.commit(session, invitation(created, endpoint(2), MemberRole.MEMBER, NOW)),
+                        () -> seen.add(roomInAnotherThread()));
+
+        assertThat(seen).containsExactly(committed.orElseThrow());
+    }
+
+    private RoomState roomDuringAWrite() {
+        return store.writer().write(session -> roomInAnotherThread());
+    }
+
+    private RoomState roomInAnotherThread() {
+        return CompletableFuture.supplyAsync(() -> room(store)).join();
     }
 
     @Test
