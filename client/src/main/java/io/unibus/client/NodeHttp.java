@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +51,22 @@ final class NodeHttp {
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .connectTimeout(connectTimeout);
-        tls.ifPresent(builder::sslContext);
+        if (url.getScheme().equalsIgnoreCase("https")) {
+            tls.ifPresent(builder::sslContext);
+        } else {
+            builder.sslContext(new UnusedTlsContext()).sslParameters(new SSLParameters());
+        }
         this.http = builder.build();
+    }
+
+    /**
+     * A context that cannot make connections, for a client that only uses plain HTTP. Without one, Java would read all
+     * authorities of the platform, which takes a tenth of a second.
+     */
+    private static final class UnusedTlsContext extends SSLContext {
+        UnusedTlsContext() {
+            super(null, null, "none");
+        }
     }
 
     URI url() {

@@ -1,6 +1,5 @@
 package io.unibus.protocol;
 
-
 /**
  * The NATS subject of a room: tokens of {@code A-Z a-z 0-9 _ -} joined by dots, at most 255 characters, without
  * wildcards. Subjects that begin with an underscore ({@link BusSubjects}) or a dollar sign are reserved for the bus.

@@ -12,14 +12,15 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts and stops nodes of both stores, so that Java can archive the classes that starts load. The launcher runs it once for each
- * jar and Java.
+ * Starts nodes of both stores and sends a message through them, so that Java can archive the classes that starts, first requests
+ * and common commands load. The launcher runs it once for each jar and Java.
  */
 public final class TrainingRun {
     private static final Logger log = LoggerFactory.getLogger(TrainingRun.class);
@@ -38,15 +39,17 @@ public final class TrainingRun {
     public static void main(String[] args) throws IOException {
         JavaCrypto.prefer();
         Path directory = Path.of(args[0]);
+        TrainingRun training = new TrainingRun(directory);
         try {
-            new TrainingRun(directory).runCluster();
+            training.runCluster();
         } catch (RuntimeException e) { // then there is class data for the other store at least
             log.warn("no cluster was formed", e);
         }
+        training.runAlone();
         Main.main(new String[] {
             "node",
             "--stop-when-ready",
-            "--data-dir=" + directory.resolve("alone"),
+            "--data-dir=" + directory.resolve("new"),
             "--http=" + ANY_PORT,
             "--nats=" + ANY_PORT
         });
@@ -57,29 +60,53 @@ public final class TrainingRun {
         Path key = directory.resolve("cluster.key");
         ClusterKey.createNew(key, new SecureRandom());
         String routes = freeAddress() + "," + freeAddress();
-        Node first = node("first", key, routes, 0);
-        Node second = node("second", key, routes, 1);
+        Node first = clusterNode("first", key, routes, 0);
+        Node second = clusterNode("second", key, routes, 1);
         try {
             CompletableFuture<String> ready = CompletableFuture.supplyAsync(second::start);
-            first.start();
+            String line = first.start();
             ready.join();
+            runCommands("first", line);
         } finally {
             first.stop();
             second.stop();
         }
     }
 
-    private Node node(String name, Path key, String routes, int own) {
-        NodeConfig config = NodeConfig.load(OptionValues.resolve(
+    private void runAlone() {
+        Node node = node("alone", Map.of());
+        try {
+            runCommands("alone", node.start());
+        } finally {
+            node.stop();
+        }
+    }
+
+    /**
+     * Runs the commands of a new peer.
+     *
+     * @param readyLine the node's line {@code node ready http=URL ...}
+     */
+    private void runCommands(String node, String readyLine) {
+        String url = "--url=" + readyLine.replaceFirst(".* http=(\\S+) .*", "$1");
+        String seed = directory.resolve(node + ".seed").toString();
+        runCommand("identity", "new", seed);
+        runCommand("room", "create", url, "--identity=" + seed, "training");
+        runCommand("room", "show", url, "--identity=" + seed, "training");
+        runCommand("send", url, "--identity=" + seed, "training", "text");
+        runCommand("status", "--data-dir=" + directory.resolve(node));
+    }
+
+    private static void runCommand(String... args) {
+        if (RootCommand.commandLineFor(args).execute(args) != 0) {
+            log.warn("the command {} failed, so its classes may be missing", args[0]);
+        }
+    }
+
+    private Node clusterNode(String name, Path key, String routes, int own) {
+        return node(
+                name,
                 Map.of(
-                        NodeOption.DATA_DIR,
-                        directory.resolve(name).toString(),
-                        NodeOption.NAME,
-                        name,
-                        NodeOption.HTTP,
-                        ANY_PORT,
-                        NodeOption.NATS,
-                        ANY_PORT,
                         NodeOption.STORE,
                         "kv",
                         NodeOption.CLUSTER,
@@ -91,8 +118,16 @@ public final class TrainingRun {
                         NodeOption.REPLICAS,
                         "2",
                         NodeOption.BOOTSTRAP_TIMEOUT,
-                        CLUSTER_LIMIT),
-                Map.of()));
+                        CLUSTER_LIMIT));
+    }
+
+    private Node node(String name, Map<NodeOption, String> storeOptions) {
+        Map<NodeOption, String> options = new HashMap<>(storeOptions);
+        options.put(NodeOption.DATA_DIR, directory.resolve(name).toString());
+        options.put(NodeOption.NAME, name);
+        options.put(NodeOption.HTTP, ANY_PORT);
+        options.put(NodeOption.NATS, ANY_PORT);
+        NodeConfig config = NodeConfig.load(OptionValues.resolve(options, Map.of()));
         NodeLogging.forNode(config);
         return new Node(config);
     }
