@@ -37,6 +37,7 @@ import java.util.SortedMap;
  */
 final class LinkCheck {
     private final Store store;
+    private final LastLinks lastLinks = new LastLinks();
 
     LinkCheck(Store store) {
         this.store = store;
@@ -56,7 +57,7 @@ final class LinkCheck {
         Endpoint creator = created.owner().endpoint();
         return accepted(ChainRules.create(link), Optional.empty())
                 .flatMap(state -> matching(state, creator, room, List.of(created.owner()), created.keys()))
-                .map(state -> created.withLink(link));
+                .map(state -> created.withLink(remember(link)));
     }
 
     /** Checks the link of a change that {@code author} requests. */
@@ -74,7 +75,12 @@ final class LinkCheck {
         Collection<Member> members = change.after(0).members().values();
         return accepted(outcome, head)
                 .flatMap(state -> matching(state, author, change.room(), members, change.keys()))
-                .map(state -> change.withLink(link));
+                .map(state -> change.withLink(remember(link)));
+    }
+
+    private RoomLink remember(RoomLink link) {
+        lastLinks.put(link);
+        return link;
     }
 
     private static String missingDetail(RoomChange change, Optional<ChainHead> head) {
@@ -91,9 +97,11 @@ final class LinkCheck {
     private ChainState chain(RoomState before) {
         RoomId room = before.room().roomId();
         ChainHead head = before.head().orElseThrow();
-        RoomLink last = store.links(room, head.number(), 1).stream()
-                .filter(link -> link.place().equals(head))
-                .findFirst()
+        RoomLink last = lastLinks
+                .find(room, head)
+                .or(() -> store.links(room, head.number(), 1).stream()
+                        .filter(link -> link.place().equals(head))
+                        .findFirst())
                 .orElseThrow(() -> new StoreUnavailableException(
                         "link " + head.number() + " of room " + room
                                 + " cannot be read now; nothing was written, try again",

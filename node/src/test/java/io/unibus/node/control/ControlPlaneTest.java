@@ -190,13 +190,27 @@ class ControlPlaneTest {
     }
 
     @Test
-    void changeReadsAllowlistRoomAndLastLinkOnceAndCommitsOnce() {
+    void changeReadsAllowlistAndRoomOnceAndCommitsOnce() {
+        assertThat(storeCallsOfARemoval()).isEqualTo(3);
+    }
+
+    @Test
+    void changeAlsoReadsTheLastLinkIfAnotherNodeCommittedThat() {
+        ControlPlane first = control;
+        control = controlWith(BusAuth.OFF);
+        valueOf(control.invite(as(OWNER), room, invitationOf(STRANGER)));
+        control = first;
+
+        assertThat(storeCallsOfARemoval()).isEqualTo(4);
+    }
+
+    private long storeCallsOfARemoval() {
         AtomicLong calls = new AtomicLong();
         RemoveMemberRequest removal = present().removal(OWNER_IDENTITY, MEMBER);
         store.beforeEachCall(calls::incrementAndGet);
         valueOf(control.removeMember(as(OWNER), room, MEMBER, removal));
         store.beforeEachCall(() -> {});
-        assertThat(calls).hasValue(4);
+        return calls.get();
     }
 
     @Test
