@@ -360,8 +360,8 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
         Attempt next = null;
         boolean back;
         synchronized (lock) {
+            back = lost && confirmed > 0;
             confirmed++;
-            back = lost;
             lost = false;
             if (latest == null || confirmation.begun.nanos() - latest.begun.nanos() > 0 || !latest.isCurrent()) {
                 latest = confirmation;
