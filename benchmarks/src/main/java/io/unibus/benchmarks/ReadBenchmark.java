@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 
 /**
  * Measures authorized reads of a room over HTTP, in turn with a bare Undertow that answers as many bytes, and with reads
@@ -12,14 +13,17 @@ import java.util.Optional;
  */
 final class ReadBenchmark {
     private static final List<Integer> MEMBERS = List.of(3, 300);
+    private static final int READERS_BESIDE_WRITER = 16;
     private static final String CALLER = SampleRooms.endpoint(0).nkey();
 
     private final BenchmarkRun run;
     private final HttpLoad load;
+    private final HttpLoad writer;
 
     private ReadBenchmark(BenchmarkRun run) throws IOException {
         this.run = run;
         this.load = HttpLoad.create(run.scratch().path());
+        this.writer = HttpLoad.create(run.scratch().child("writer"));
     }
 
     static void run(BenchmarkRun run) throws Exception {
@@ -77,6 +81,26 @@ final class ReadBenchmark {
                 }
             }
         });
+        run.eachRound(name + ", beside a writer", round -> measureBesideWriter(name, node));
+    }
+
+    /** Measures reads of the largest room while one client creates other rooms, each as soon as it has the last answer. */
+    private void measureBesideWriter(String name, URI node) throws Exception {
+        int size = MEMBERS.get(MEMBERS.size() - 1);
+        HttpLoad.Request read = room(node, size);
+        double alone = perSecond(read, READERS_BESIDE_WRITER);
+        FutureTask<Double> writes = new FutureTask<>(() ->
+                writer.perSecond(WriteBenchmark.creation(node), 1, run.options().seconds()));
+        new Thread(writes, "writer").start();
+        double beside = perSecond(read, READERS_BESIDE_WRITER);
+        var unused = writes.get();
+        run.report()
+                .compare(
+                        name + ", room of " + size + ", " + READERS_BESIDE_WRITER + " at once, beside a writer",
+                        MeasureUnit.PER_SECOND,
+                        beside,
+                        "without the writer",
+                        alone);
     }
 
     private void compare(

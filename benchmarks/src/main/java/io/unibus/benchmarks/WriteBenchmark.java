@@ -95,7 +95,8 @@ final class WriteBenchmark {
                         RawEtcd.measure(etcd, each -> load.perSecond(each.put(), connections, seconds)));
     }
 
-    private static HttpLoad.Request creation(URI node) {
+    /** Returns the request that creates a room without encryption. */
+    static HttpLoad.Request creation(URI node) {
         return new HttpLoad.Request("POST", node.resolve("/rooms"), CALLER, CREATION);
     }
 
