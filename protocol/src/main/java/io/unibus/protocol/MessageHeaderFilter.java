@@ -32,7 +32,7 @@ public final class MessageHeaderFilter {
     private byte[] headers = NO_HEADERS;
     private int headersMissing;
     /** The number of bytes that pass unchanged after the headers: the rest of a payload and its line break. */
-    private long unchangedBytes;
+    private int unchangedBytes;
 
     private byte[] out = new byte[8 * 1024];
     private int outBegin;
@@ -48,7 +48,7 @@ public final class MessageHeaderFilter {
                 readHeaders(bytes, at, count);
                 at += count;
             } else if (unchangedBytes > 0) {
-                int count = (int) Math.min(unchangedBytes, end - at);
+                int count = Math.min(unchangedBytes, end - at);
                 emit(bytes, at, count);
                 unchangedBytes -= count;
                 at += count;
@@ -170,7 +170,7 @@ public final class MessageHeaderFilter {
     /** Outputs the control line with the lengths for other headers, and those. */
     private void emitWith(byte[] repaired) {
         int lengthsAt = Math.max(WITH_HEADERS.length, wordBefore(wordBefore(lineLength)));
-        long payloadLength = unchangedBytes - END.length;
+        int payloadLength = unchangedBytes - END.length;
         byte[] operation = repaired.length == 0 ? WITHOUT_HEADERS : WITH_HEADERS;
         byte[] lengths =
                 ascii((repaired.length == 0 ? "" : repaired.length + " ") + (repaired.length + payloadLength) + "\r\n");
