@@ -69,6 +69,7 @@ public final class IsolationGuard implements AutoCloseable {
     private boolean begun;
     private int nextBucket;
     private long lastAttempt;
+    private long lastProbe;
     private long lastIntroduction;
     private LastKnownTopology rejoining = LastKnownTopology.UNKNOWN;
 
@@ -129,6 +130,7 @@ public final class IsolationGuard implements AutoCloseable {
         this.child = child;
         this.timing = timing;
         this.lastStoreWrite = timing.nanoTime().getAsLong();
+        this.lastProbe = lastStoreWrite;
     }
 
     /**
@@ -234,6 +236,7 @@ public final class IsolationGuard implements AutoCloseable {
             confirmIfDue(now);
         }
         if (policy.isSuspicious(timing.nanoTime().getAsLong())) {
+            lastProbe = timing.nanoTime().getAsLong();
             decide(probes.probe(peers.others()));
         } else if (open && now - lastIntroduction >= INTRODUCE_EVERY_NANOS) {
             introduce(now);
@@ -242,7 +245,7 @@ public final class IsolationGuard implements AutoCloseable {
 
     private void confirmIfDue(long now) {
         long written = lastStoreWrite;
-        if (written - lastConfirmed > 0) {
+        if (written - lastConfirmed > 0 && written - lastProbe > 0) { // an earlier one cannot refute the probe
             lastConfirmed = written;
             // It counts as a write of the check before it, or a partition would be noticed up to one period later.
             long check = written - Duration.ofMillis(PERIOD_MILLIS).toNanos();

@@ -239,6 +239,20 @@ class IsolationGuardTest {
     }
 
     @Test
+    void writeOfTheStoreFromBeforeAProbeDoesNotDelayTheStop() throws InterruptedException {
+        Duration partitionedAt = time.elapsed();
+        buckets.quorum = false;
+        others = ProbeResult.Status.UNREACHABLE;
+        while (probes == 0) {
+            tick(Duration.ofMillis(1));
+        }
+        guard.recordStoreWrite(partitionedAt.toNanos());
+        guard.tick();
+
+        assertThat(child).singleElement().asString().startsWith("suspend");
+    }
+
+    @Test
     void stopsTheServerWithinTwoAndAHalfSecondsOfAPartitionAndRestartsItLater() throws InterruptedException {
         while (!guard.sinceConfirmed().isZero()) {
             guard.tick();

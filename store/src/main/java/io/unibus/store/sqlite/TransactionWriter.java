@@ -114,7 +114,10 @@ final class TransactionWriter {
         }
         // The group is empty if another thread finished this thread's request just before it released the lock.
         if (group.size() <= 1 || !writeTogether(group)) {
-            group.forEach(this::writeAlone);
+            for (WriteRequest<?> request : group) {
+                writeAlone(request);
+                request.wake(); // the next one may wait long for a lock
+            }
         }
     }
 
