@@ -91,7 +91,7 @@ final class JudgeTest {
 
     @Test
     void theLongestGapCoversTheEdgesOfTheTimeLookedAt() {
-        Times times = new Times();
+        MomentSeries times = new MomentSeries();
         for (long at : new long[] {0, 100, 400, 450, 1_000}) {
             times.add(at);
         }

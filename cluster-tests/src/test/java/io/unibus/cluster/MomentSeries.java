@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /** Moments in their order, on the clock of {@link System#nanoTime}. Thread-safe. */
-final class Times {
+final class MomentSeries {
     private long[] values = new long[1024];
     private int size;
 

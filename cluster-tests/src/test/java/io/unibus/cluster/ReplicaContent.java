@@ -10,7 +10,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The records of a bucket as one server holds them, by their keys. */
-record ReplicaContent(SortedMap<String, Held> records) {
+record ReplicaContent(SortedMap<String, LatestEntry> records) {
     private static final int SHOWN = 10;
     private static final int SHOWN_DIGITS = 16;
 
@@ -20,9 +20,9 @@ record ReplicaContent(SortedMap<String, Held> records) {
      * @param operation the name of the operation when the entry is a removal; else empty
      * @param sha256 the digest of the value, in hexadecimal
      */
-    record Held(long revision, String operation, String sha256) {
-        static Held of(long revision, String operation, byte[] value) {
-            return new Held(revision, operation, hex(newDigest().digest(value)));
+    record LatestEntry(long revision, String operation, String sha256) {
+        static LatestEntry of(long revision, String operation, byte[] value) {
+            return new LatestEntry(revision, operation, hex(newDigest().digest(value)));
         }
     }
 

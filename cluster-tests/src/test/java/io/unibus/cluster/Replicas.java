@@ -180,7 +180,7 @@ final class Replicas implements AutoCloseable {
      * Returns the records that the stream had when the consumer was made, without the keys that read barriers write.
      */
     private ReplicaContent content(Bucket bucket, ConsumerInfo consumer) throws IOException, JetStreamApiException {
-        SortedMap<String, ReplicaContent.Held> records = new TreeMap<>();
+        SortedMap<String, ReplicaContent.LatestEntry> records = new TreeMap<>();
         JetStreamSubscription subscription = connection
                 .jetStream()
                 .subscribe(null, PullSubscribeOptions.fastBind(bucket.stream(), consumer.getName()));
@@ -195,7 +195,7 @@ final class Replicas implements AutoCloseable {
         return new ReplicaContent(records);
     }
 
-    private static void add(Bucket bucket, Message message, Map<String, ReplicaContent.Held> records) {
+    private static void add(Bucket bucket, Message message, Map<String, ReplicaContent.LatestEntry> records) {
         String key = message.getSubject().substring(("$KV." + bucket.bucketName() + ".").length());
         if (key.startsWith("_")) {
             return;
@@ -203,7 +203,8 @@ final class Replicas implements AutoCloseable {
         String operation = Optional.ofNullable(message.getHeaders())
                 .map(headers -> headers.getFirst("KV-Operation"))
                 .orElse("");
-        records.put(key, ReplicaContent.Held.of(message.metaData().streamSequence(), operation, message.getData()));
+        records.put(
+                key, ReplicaContent.LatestEntry.of(message.metaData().streamSequence(), operation, message.getData()));
     }
 
     @Override

@@ -30,7 +30,7 @@ final class SteadyWriter implements Runnable {
     private final Endpoint owner;
     private final Endpoint peer;
     private final BooleanSupplier goesOn;
-    private final Times acknowledgements = new Times();
+    private final MomentSeries acknowledgements = new MomentSeries();
     private @Nullable RoomId room;
     private long epoch;
     private boolean peerIsMember;
@@ -53,7 +53,7 @@ final class SteadyWriter implements Runnable {
     }
 
     /** Returns the times when changes were acknowledged, in order, on the clock of {@link System#nanoTime}. */
-    Times acknowledgements() {
+    MomentSeries acknowledgements() {
         return acknowledgements;
     }
 

@@ -20,7 +20,7 @@ final class WriteGaps {
     static WriteGaps of(Workload workload) {
         WriteGaps gaps = new WriteGaps();
         for (Fault fault : workload.history().faults()) {
-            List<Times> writers = workload.writers().stream()
+            List<MomentSeries> writers = workload.writers().stream()
                     .filter(writer -> !fault.nodes().contains(writer.node())
                             && !fault.withoutQuorum().contains(writer.node()))
                     .map(SteadyWriter::acknowledgements)
@@ -33,7 +33,7 @@ final class WriteGaps {
         return gaps;
     }
 
-    private void add(String name, List<Times> writers, long begin, long end) {
+    private void add(String name, List<MomentSeries> writers, long begin, long end) {
         Duration worst = writers.stream()
                 .map(times -> times.longestGap(begin, end))
                 .max(Duration::compareTo)
