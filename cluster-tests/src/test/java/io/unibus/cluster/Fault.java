@@ -3,7 +3,7 @@ package io.unibus.cluster;
 import java.util.Set;
 
 /**
- * A fault that a test has caused in a cluster. MomentSeries are those of {@link System#nanoTime} of this process.
+ * A fault that a test has caused in a cluster. Times are those of {@link System#nanoTime} of this process.
  *
  * @param nodes the numbers of the nodes that had it
  * @param withoutQuorum the numbers of the nodes that ran without a majority from {@code struck} to {@code healing}

@@ -3,7 +3,7 @@ package io.unibus.cluster;
 import io.unibus.protocol.Endpoint;
 
 /**
- * One request and its answer. MomentSeries are those of {@link System#nanoTime} of this process.
+ * One request and its answer. Times are those of {@link System#nanoTime} of this process.
  *
  * @param node number of the node that was asked
  * @param object what it was about: a room, a user
