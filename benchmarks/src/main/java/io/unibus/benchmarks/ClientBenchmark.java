@@ -151,7 +151,9 @@ final class ClientBenchmark {
                                 bare);
             }
             double bare = aloneMicros(raw);
-            run.report().compare("one message of 128 B", MeasureUnit.MICROS, aloneMicros(room), BASELINE, bare);
+            double encrypted = aloneMicros(room);
+            run.report().compare("one message of 128 B", MeasureUnit.MICROS, encrypted, BASELINE, bare);
+            run.report().add("one message of 128 B, more than with " + BASELINE, MeasureUnit.MICROS, encrypted - bare);
         });
     }
 

@@ -221,7 +221,7 @@ final class BusConnection implements AutoCloseable {
      * Queues a message for sending.
      *
      * @param generation the connection to send it on, see {@link #generation}
-     * @return whether that connection accepted it; if not, nothing was sent
+     * @return whether that connection accepted it; if not, nothing was sent, unless this thread was interrupted
      */
     boolean publish(String generation, String subject, @Nullable Headers headers, byte[] bytes) {
         @Nullable Attachment now = current;
@@ -232,7 +232,7 @@ final class BusConnection implements AutoCloseable {
         }
         try {
             now.connection().publish(subject, headers, bytes);
-            return true;
+            return !Thread.currentThread().isInterrupted(); // which makes the library discard the message silently
         } catch (IllegalStateException e) { // closed, or its queue is full
             return false;
         }

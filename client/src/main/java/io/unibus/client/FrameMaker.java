@@ -43,8 +43,16 @@ final class FrameMaker {
     }
 
     private Optional<OutgoingFrame> next(Supplier<String> id) {
-        List<PendingMessage> messages = outbox.take(codec.batchesMessages());
-        return messages.isEmpty() ? Optional.empty() : make(id.get(), messages);
+        while (true) {
+            List<PendingMessage> messages = outbox.take(codec.batchesMessages());
+            if (messages.isEmpty()) {
+                return Optional.empty();
+            }
+            Optional<OutgoingFrame> frame = make(id.get(), messages);
+            if (frame.isPresent()) {
+                return frame;
+            }
+        }
     }
 
     /** Returns a new frame with the same messages, sealed with the current key. */

@@ -6,16 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages in the outboxes on one thread, one frame of each room in turn. Messages that are published while a
- * frame is signed and sent are collected in the next one. Frames are kept until the server has confirmed them. After a
- * lost connection, unconfirmed frames are sent again if receivers detect duplicates and still accept them; otherwise
- * their outcome is unknown. Closed by {@link UnibusClient}.
+ * Sends the messages in the outboxes, one frame of each room in turn. Messages that are published while a frame is signed
+ * and sent are collected in the next one. Frames are kept until the server has confirmed them. After a lost connection,
+ * unconfirmed frames are sent again if receivers detect duplicates and still accept them; otherwise their outcome is
+ * unknown.
+ *
+ * <p>One thread does all of this, except that a publisher sends a single short message itself if that needs no waiting,
+ * see {@link SendSchedule}. Thread-safe; closed by {@link UnibusClient}.
  */
 final class OutboxSender implements AutoCloseable {
     /** The window begins here, so that a slow network does not delay the answers to pings for seconds. */
@@ -27,6 +31,7 @@ final class OutboxSender implements AutoCloseable {
     /** The time within which the server should confirm a full window. */
     private static final Duration WINDOW_TIME = Duration.ofMillis(500);
 
+    private static final Duration IDLE_LIMIT = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofMillis(20);
     /** The time within which the bus should grant the rooms again on a new connection. */
     private static final Duration GRANT_LIMIT = Duration.ofSeconds(5);
@@ -34,8 +39,16 @@ final class OutboxSender implements AutoCloseable {
     private final BusConnection bus;
     private final Consumer<Error> onError;
     private final LinkedBlockingQueue<RoomChannel> ready = new LinkedBlockingQueue<>();
-    private final List<SentFrame> unconfirmed = new ArrayList<>();
     private final Thread thread;
+
+    /**
+     * Guards the fields below. Not reentrant, since the program's code runs while it is held, and what that publishes must
+     * not overtake the frame that is being sent.
+     */
+    private final Semaphore lock = new Semaphore(1);
+
+    private final SendSchedule schedule = new SendSchedule(System::nanoTime);
+    private final List<SentFrame> unconfirmed = new ArrayList<>();
     private long unconfirmedBytes;
     /** The number of unconfirmed bytes above which the sender waits for the server. */
     private long window = MIN_WINDOW;
@@ -70,34 +83,99 @@ final class OutboxSender implements AutoCloseable {
         }
     }
 
+    /** Sends a message that was just added to a room's outbox, or schedules that. Never waits. */
+    void published(RoomChannel room, int messageLength) {
+        if (!room.isReady() && !trySendHere(room, messageLength)) {
+            wake(room);
+        }
+    }
+
+    /** Returns whether nothing is left to do for the sender's thread. */
+    private boolean trySendHere(RoomChannel room, int messageLength) {
+        // An interrupt of the publisher leaves open whether a frame was sent, so it must be possible to repeat it.
+        if (!room.codec().detectsDuplicates() || Thread.currentThread().isInterrupted() || !lock.tryAcquire()) {
+            return false;
+        }
+        try {
+            if (!schedule.isForPublisher(messageLength) || !canSendWithoutWaiting(room)) {
+                return false;
+            }
+            boolean confirmationScheduled = !unconfirmed.isEmpty();
+            room.flow().nextFrame().ifPresent(frame -> sendUnconfirmed(new SentFrame(room, frame)));
+            return confirmationScheduled;
+        } catch (RuntimeException | Error e) {
+            failed(e);
+            throw e;
+        } finally {
+            lock.release();
+        }
+    }
+
+    private boolean canSendWithoutWaiting(RoomChannel room) {
+        return !closed
+                && room.flow().isConfirmedByServer()
+                && room.isOpen()
+                && !hasFramesOfLostConnection()
+                && !isWindowFull();
+    }
+
     private void run() {
         try {
+            long idleNanos = Long.MAX_VALUE;
             while (!closed) {
-                @Nullable RoomChannel room = unconfirmed.isEmpty() ? ready.poll(1, TimeUnit.SECONDS) : ready.poll();
-                if (room != null) {
-                    sendNext(room);
-                }
-                if ((room == null && !unconfirmed.isEmpty()) || isWindowFull()) {
-                    confirm();
-                }
+                idleNanos = work(ready.poll(Math.min(idleNanos, IDLE_LIMIT.toNanos()), TimeUnit.NANOSECONDS));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            onError.accept(new AssertionError("the sender of messages failed", e));
-        } catch (Error e) {
-            onError.accept(e);
+        } catch (RuntimeException | Error e) {
+            failed(e);
         } finally {
+            failUnconfirmed();
+        }
+    }
+
+    /**
+     * Sends the next frame of a room, and has the server confirm the earlier ones when that is due.
+     *
+     * @param room null when none has messages
+     * @return the nanoseconds until there is work without a new message
+     */
+    private long work(@Nullable RoomChannel room) throws InterruptedException {
+        lock.acquire();
+        try {
+            if (room != null) {
+                sendNext(room);
+            }
+            if (isWindowFull() || (room == null && schedule.nanosUntilConfirmation() == 0)) {
+                confirm();
+            }
+            return schedule.nanosUntilConfirmation();
+        } finally {
+            lock.release();
+        }
+    }
+
+    private void failed(Throwable failure) {
+        onError.accept(
+                failure instanceof Error error ? error : new AssertionError("the sender of messages failed", failure));
+    }
+
+    private void failUnconfirmed() {
+        closed = true;
+        lock.acquireUninterruptibly(); // a publisher holds it for one frame
+        try {
             ClientClosedException reason = new ClientClosedException("the client was closed");
             unconfirmed.forEach(
                     sent -> sent.fail("the client was closed before the bus had confirmed everything", reason));
+        } finally {
+            lock.release();
         }
     }
 
     private void sendNext(RoomChannel room) throws InterruptedException {
         room.clearReady();
         awaitConnection();
-        if (!unconfirmed.isEmpty() && !bus.generation().equals(generation)) {
+        if (hasFramesOfLostConnection()) {
             confirm(); // earlier frames may have been lost with their connection, and go first
         }
         if (!room.isOpen()) {
@@ -123,6 +201,11 @@ final class OutboxSender implements AutoCloseable {
         if (!sent.frame().publishOn(bus, generation)) {
             generation = ""; // so it is sent again after the earlier ones
         }
+        schedule.sent();
+    }
+
+    private boolean hasFramesOfLostConnection() {
+        return !unconfirmed.isEmpty() && !bus.generation().equals(generation);
     }
 
     private boolean isWindowFull() {
@@ -151,6 +234,8 @@ final class OutboxSender implements AutoCloseable {
             }
         }
         if (!closed) {
+            schedule.confirmed(
+                    unconfirmed.stream().anyMatch(sent -> sent.frame().isAwaited()));
             unconfirmed.forEach(sent -> sent.frame().complete(Receipt.HANDED_OVER));
             unconfirmed.clear();
             unconfirmedBytes = 0;

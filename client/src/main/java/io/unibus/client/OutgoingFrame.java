@@ -92,6 +92,11 @@ final class OutgoingFrame {
         return bus.publish(generation, subject, id.isEmpty() ? null : new Headers().put(MESSAGE_ID, id), bytes);
     }
 
+    /** Returns whether a thread or an action waits for the receipt of one of its messages. An estimate. */
+    boolean isAwaited() {
+        return messages.stream().anyMatch(message -> message.receipt().getNumberOfDependents() > 0);
+    }
+
     void complete(Receipt receipt) {
         outbox.release(messages);
         messages.forEach(message -> message.receipt().complete(receipt));

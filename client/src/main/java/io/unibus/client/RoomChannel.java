@@ -49,7 +49,7 @@ final class RoomChannel implements AutoCloseable {
     private final String heardSubject;
     private final MessageHandler arrivals = this::arrived;
     private final String publishedSubject;
-    private final Consumer<RoomChannel> wakeSender;
+    private final OutboxSender sender;
     private final Consumer<RoomChannel> scheduleOpen;
     private final AtomicBoolean ready = new AtomicBoolean();
     private final AtomicLong waitingBytes = new AtomicLong();
@@ -74,7 +74,7 @@ final class RoomChannel implements AutoCloseable {
             Executor threads,
             Executor ownThreads,
             SentIds sentIds,
-            Consumer<RoomChannel> wakeSender,
+            OutboxSender sender,
             Consumer<RoomChannel> scheduleOpen,
             Consumer<Error> onError) {}
 
@@ -85,7 +85,7 @@ final class RoomChannel implements AutoCloseable {
         this.outbox = outbox;
         this.bus = shared.bus();
         this.listener = shared.listener();
-        this.wakeSender = shared.wakeSender();
+        this.sender = shared.sender();
         this.scheduleOpen = shared.scheduleOpen();
         this.heardSubject = BusSubjects.heard(id(), room.subject(), room.policy());
         this.publishedSubject = BusSubjects.published(id(), room.subject(), room.policy());
@@ -106,7 +106,7 @@ final class RoomChannel implements AutoCloseable {
                         worker,
                         receipts,
                         clock,
-                        sender -> wakeSender.accept(this));
+                        stored -> sender.wake(this));
     }
 
     private void failed(Throwable failure, Consumer<Error> onError) {
@@ -234,7 +234,7 @@ final class RoomChannel implements AutoCloseable {
         }
         openedOn = generation;
         flow.reconnected();
-        wakeSender.accept(this);
+        sender.wake(this);
     }
 
     /** Waits until the room is open, at most for the limit. */
@@ -257,7 +257,7 @@ final class RoomChannel implements AutoCloseable {
 
     CompletableFuture<Receipt> publish(FrameMessage message) {
         PendingMessage pending = outbox.add(message);
-        wakeSender.accept(this);
+        sender.published(this, pending.length());
         return pending.receipt();
     }
 
@@ -267,6 +267,10 @@ final class RoomChannel implements AutoCloseable {
      */
     boolean markReady() {
         return !ready.get() && ready.compareAndSet(false, true);
+    }
+
+    boolean isReady() {
+        return ready.get();
     }
 
     void clearReady() {

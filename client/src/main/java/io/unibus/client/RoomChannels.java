@@ -65,7 +65,7 @@ final class RoomChannels {
                         config.threads().orElse(ownThreads),
                         ownThreads,
                         sentIds,
-                        sender::wake,
+                        sender,
                         scheduleOpen,
                         onError::accept));
         marks.add(channel);

@@ -13,6 +13,8 @@ final class FakeCodec implements RoomCodec {
     Epoch epoch = Epoch.FIRST;
     int decoded;
     boolean detectsDuplicates = true;
+    /** The number of frames that cannot be sealed from now on. */
+    int failures;
 
     static byte[] frame(Epoch epoch, String texts) {
         return (epoch + ":" + texts).getBytes(StandardCharsets.UTF_8);
@@ -30,6 +32,10 @@ final class FakeCodec implements RoomCodec {
 
     @Override
     public byte[] encode(List<FrameMessage> messages) {
+        if (failures > 0) {
+            failures--;
+            throw new SealingException("no key");
+        }
         return frame(epoch, messages.stream().map(FrameMessage::text).collect(Collectors.joining(",")));
     }
 

@@ -7,6 +7,8 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameMessage;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class FrameMakerTest {
@@ -38,6 +40,28 @@ final class FrameMakerTest {
         assertThat(frame.isRepeatable()).isTrue();
         now = now.plusSeconds(30);
         assertThat(frame.isRepeatable()).isFalse();
+    }
+
+    @Test
+    void aFrameThatCannotBeSealedDoesNotHoldUpTheNext() {
+        RoomOutbox large = new RoomOutbox(outbox.room(), 1 << 20, OverflowPolicy.FAIL);
+        PendingMessage lost = large.add(FrameMessage.ofText("a".repeat(300 << 10)));
+        PendingMessage next = large.add(FrameMessage.ofText("b"));
+        codec.failures = 1;
+
+        Optional<OutgoingFrame> frame =
+                new FrameMaker("build-room", codec, large, new SentIds(SeededRandom.fresh()), () -> now).next();
+
+        assertThat(lost.receipt()).isCompletedExceptionally();
+        assertThat(frame.map(OutgoingFrame::messages)).contains(List.of(next));
+    }
+
+    @Test
+    void aFrameIsAwaitedWhenSomethingDependsOnAReceipt() {
+        OutgoingFrame frame = frame();
+        assertThat(frame.isAwaited()).isFalse();
+        var unused = frame.messages().get(0).receipt().thenRun(() -> {});
+        assertThat(frame.isAwaited()).isTrue();
     }
 
     @Test

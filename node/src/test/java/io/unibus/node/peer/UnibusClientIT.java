@@ -23,13 +23,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -183,6 +187,47 @@ final class UnibusClientIT {
         assertThat(heard.texts())
                 .containsExactlyElementsOf(
                         IntStream.range(0, 20_000).mapToObj(i -> "message " + i).toList());
+    }
+
+    /** The pauses vary, so that a publisher sends some messages itself, and the client's thread the others. */
+    @Test
+    void publishersThatPauseAndAreInterruptedLoseNoMessageAndNoReceipt() throws Exception {
+        BusRoom sending = connect(alice).createRoom();
+        sending.invite(bob.endpoint());
+        ReceivedMessages heard = new ReceivedMessages();
+        connect(bob).room(sending.id()).subscribe(heard);
+        heard.publishUntilAnswered(sending, "first", "first");
+        Queue<CompletableFuture<Receipt>> receipts = new ConcurrentLinkedQueue<>();
+        List<String> numbers = IntStream.range(0, 500).mapToObj(String::valueOf).toList();
+        List<Thread> publishers = Stream.of("a", "b", "c")
+                .map(name -> new Thread(() -> publishWithPauses(sending, name, numbers, receipts), name))
+                .toList();
+
+        publishers.forEach(Thread::start);
+        while (publishers.stream().anyMatch(Thread::isAlive)) {
+            publishers.get(0).interrupt();
+            LockSupport.parkNanos(random.nextInt(1_000_000));
+        }
+        receipts.add(sending.publish("end"));
+
+        ReceivedMessages.awaitTrue(() -> heard.texts().contains("end"), SOON);
+        for (Thread publisher : publishers) {
+            assertThat(heard.texts().stream()
+                            .filter(text -> text.startsWith(publisher.getName()))
+                            .map(text -> text.substring(1)))
+                    .containsExactlyElementsOf(numbers);
+        }
+        ReceivedMessages.awaitTrue(() -> receipts.stream().allMatch(CompletableFuture::isDone), SOON);
+        assertThat(receipts).noneMatch(CompletableFuture::isCompletedExceptionally);
+    }
+
+    private static void publishWithPauses(
+            BusRoom room, String prefix, List<String> texts, Queue<CompletableFuture<Receipt>> receipts) {
+        for (String text : texts) {
+            receipts.add(room.publish(prefix + text));
+            boolean unused = Thread.interrupted();
+            LockSupport.parkNanos(random.nextInt(4_000_000));
+        }
     }
 
     @ParameterizedTest
