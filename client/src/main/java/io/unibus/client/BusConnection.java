@@ -3,26 +3,27 @@ package io.unibus.client;
 import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
-import io.nats.client.Consumer;
-import io.nats.client.Dispatcher;
 import io.nats.client.ErrorListener;
+import io.nats.client.Message;
 import io.nats.client.MessageHandler;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.ReadListener;
 import io.nats.client.Statistics;
+import io.nats.client.Subscription;
 import io.nats.client.api.ServerInfo;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -33,19 +34,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connection of a peer to the bus. When it is lost, the listener is called, and {@link #open} makes another one with
  * the same subscriptions. The NATS library does not reconnect by itself, because it would first send what it had queued,
- * and so out of order. Thread-safe; closed by {@link UnibusClient}.
+ * and so out of order.
+ *
+ * <p>Handlers and the listener are called on the thread that notices the event, usually the library's reader. So a message
+ * reaches its room's worker without waking a dispatcher in between, and a denial is reported before a later {@link #flush}
+ * returns. Thread-safe; closed by {@link UnibusClient}.
  */
 final class BusConnection implements AutoCloseable {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
     private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
     private static final int PINGS_WITHOUT_ANSWER = 2;
     private static final int MAX_QUEUED = 16_384;
-    private static final long MAX_PENDING_BYTES = 64L << 20;
-    private static final int MAX_PENDING = 1 << 20;
+    /** The time-out with which the library does not wait; with zero it would wait for ever. */
+    private static final @Nullable Duration NO_WAIT = null;
     /** Longer than it takes to notice a dead connection, which ends the wait too. */
     private static final Duration FLUSH_LIMIT = Duration.ofSeconds(10);
-    /** The time after which the listener has heard of the server's errors about earlier messages. */
-    private static final Duration ERROR_REPORT_DELAY = Duration.ofMillis(200);
+
+    /** True if the library has discarded the last message of this thread, as it does after an interrupt. */
+    private static final ThreadLocal<Boolean> discarded = ThreadLocal.withInitial(() -> false);
 
     private static final Pattern VIOLATION = Pattern.compile(
             "permissions violation for (subscription|publish) to \"([^\"]+)\".*", Pattern.CASE_INSENSITIVE);
@@ -65,17 +71,24 @@ final class BusConnection implements AutoCloseable {
     /**
      * A connection to one server.
      *
+     * @param subscriptions by subject; guarded by the {@code BusConnection}
      * @param generation a text that is unique for it
-     * @param errorsAwaited the number of errors of the server that the listener has heard of
      * @param reported true from when the listener has been told of the connection until it is told of the loss
      */
     private record Attachment(
             Connection connection,
-            Dispatcher dispatcher,
+            Map<String, Subscription> subscriptions,
             String server,
             String generation,
-            AtomicLong errorsAwaited,
-            AtomicBoolean reported) {}
+            AtomicBoolean reported) {
+        void subscribe(String subject) {
+            subscriptions.computeIfAbsent(subject, connection::subscribe);
+        }
+
+        void unsubscribe(String subject) {
+            Optional.ofNullable(subscriptions.remove(subject)).ifPresent(Subscription::unsubscribe);
+        }
+    }
 
     /** Receives events of the connection. Must not block. */
     interface Listener {
@@ -130,6 +143,8 @@ final class BusConnection implements AutoCloseable {
                 .pingInterval(PING_INTERVAL)
                 .maxPingsOut(PINGS_WITHOUT_ANSWER)
                 .maxMessagesInOutgoingQueue(MAX_QUEUED)
+                .callbackExecutor(new DirectExecutorService())
+                .readListener(new MessageDelivery())
                 .errorListener(new ConnectionErrors())
                 .dataPortType(FilteredDataPort.class.getName())
                 .connectionListener(this::connectionChanged);
@@ -147,17 +162,14 @@ final class BusConnection implements AutoCloseable {
 
     private synchronized Attachment attach(Connection connection) throws IOException, InterruptedException {
         try {
-            Dispatcher dispatcher = connection.createDispatcher(message -> {});
-            dispatcher.setPendingLimits(MAX_PENDING, MAX_PENDING_BYTES);
-            handlers.forEach(dispatcher::subscribe);
             ServerInfo info = connection.getServerInfo();
             Attachment next = new Attachment(
                     connection,
-                    dispatcher,
+                    new HashMap<>(),
                     String.valueOf(connection.getConnectedUrl()),
                     info.getServerId() + "/" + info.getClientId(),
-                    new AtomicLong(),
                     new AtomicBoolean());
+            handlers.keySet().forEach(next::subscribe);
             current = next;
             return next;
         } catch (IllegalStateException e) {
@@ -180,13 +192,15 @@ final class BusConnection implements AutoCloseable {
     /**
      * Subscribes to a subject, on this and each later connection. Messages of all subjects are handled one after
      * another.
+     *
+     * @param handler must not block, since nothing is read from the connection meanwhile
      */
     synchronized void subscribe(String subject, MessageHandler handler) {
         handlers.put(subject, handler);
         @Nullable Attachment now = current;
         if (now != null) {
             try {
-                now.dispatcher().subscribe(subject, handler);
+                now.subscribe(subject);
             } catch (IllegalStateException e) { // closed; the next connection subscribes
                 ClientLog.debug("not subscribed to {0} yet: {1}", subject, e.getMessage());
             }
@@ -210,7 +224,7 @@ final class BusConnection implements AutoCloseable {
         @Nullable Attachment now = current;
         if (now != null) {
             try {
-                now.dispatcher().unsubscribe(subject);
+                now.unsubscribe(subject);
             } catch (IllegalStateException e) { // closed, so there is no subscription
                 ClientLog.debug("not unsubscribed from {0}: {1}", subject, e.getMessage());
             }
@@ -218,10 +232,10 @@ final class BusConnection implements AutoCloseable {
     }
 
     /**
-     * Queues a message for sending.
+     * Queues a message for sending, also on a thread that is interrupted.
      *
      * @param generation the connection to send it on, see {@link #generation}
-     * @return whether that connection accepted it; if not, nothing was sent, unless this thread was interrupted
+     * @return whether that connection accepted it; if not, nothing was sent
      */
     boolean publish(String generation, String subject, @Nullable Headers headers, byte[] bytes) {
         @Nullable Attachment now = current;
@@ -230,11 +244,20 @@ final class BusConnection implements AutoCloseable {
                 || now.connection().getStatus() != Connection.Status.CONNECTED) {
             return false;
         }
+        boolean interrupted = false;
         try {
-            now.connection().publish(subject, headers, bytes);
-            return !Thread.currentThread().isInterrupted(); // which makes the library discard the message silently
+            do {
+                interrupted |= Thread.interrupted();
+                discarded.set(false);
+                now.connection().publish(subject, headers, bytes);
+            } while (discarded.get() && Thread.currentThread().isInterrupted());
+            return !discarded.get();
         } catch (IllegalStateException e) { // closed, or its queue is full
             return false;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -275,19 +298,31 @@ final class BusConnection implements AutoCloseable {
         return !generation().isEmpty();
     }
 
-    /** Waits until the listener has heard of all errors of the server that were received; not at all without new ones. */
-    void awaitErrorReports() throws InterruptedException {
-        @Nullable Attachment now = current;
-        long errors = now == null ? 0 : now.connection().getStatistics().getErrs();
-        if (now != null && errors > now.errorsAwaited().get()) {
-            Thread.sleep(ERROR_REPORT_DELAY.toMillis());
-            now.errorsAwaited().accumulateAndGet(errors, Math::max);
-        }
-    }
-
     private void connectionChanged(Connection connection, ConnectionListener.Events event) {
         if (event == ConnectionListener.Events.CLOSED) {
             reportLoss();
+        }
+    }
+
+    /** Takes each message from the queue of its subscription as soon as the library has put it there. */
+    private final class MessageDelivery implements ReadListener {
+        @Override
+        public void message(String operation, Message message) {
+            @Nullable Subscription subscription = message.getSubscription();
+            if (subscription == null) {
+                return; // it has ended
+            }
+            try {
+                var unused = subscription.nextMessage(NO_WAIT);
+                @Nullable MessageHandler handler = handlers.get(subscription.getSubject());
+                if (handler != null) {
+                    handler.onMessage(message);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (IllegalStateException e) {
+                ClientLog.debug("a message came while its subscription ended: {0}", e.getMessage());
+            }
         }
     }
 
@@ -308,9 +343,8 @@ final class BusConnection implements AutoCloseable {
         }
 
         @Override
-        public void slowConsumerDetected(Connection connection, Consumer consumer) {
-            ClientLog.warn(
-                    "messages arrive faster than they are handled: {0} dropped so far", consumer.getDroppedCount());
+        public void messageDiscarded(Connection connection, Message message) {
+            discarded.set(true);
         }
     }
 

@@ -169,8 +169,7 @@ final class BusSession implements AutoCloseable {
     private void open(List<RoomChannel> channels) throws InterruptedException {
         channels.forEach(RoomChannel::retrySubscription);
         String generation = bus.generation();
-        if (bus.flush()) {
-            bus.awaitErrorReports(); // one of which may deny a subscription
+        if (bus.flush()) { // after which a denied subscription has been reported
             channels.forEach(channel -> channel.open(generation));
         } else if (!generation.isEmpty() && bus.generation().equals(generation)) {
             scheduleOpen(channels, Duration.ZERO); // the server was only slow; otherwise the next connection opens them

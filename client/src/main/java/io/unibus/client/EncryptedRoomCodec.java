@@ -230,9 +230,11 @@ final class EncryptedRoomCodec implements RoomCodec {
     }
 
     @Override
-    public synchronized void close() {
-        closeSealer();
-        receiver.close();
-        epochs.close();
+    public void close() {
+        epochs.close(); // may wait for a node's answer, for which a publisher must not wait too
+        synchronized (this) {
+            closeSealer();
+            receiver.close();
+        }
     }
 }

@@ -22,14 +22,20 @@ final class FrameMaker {
     private final RoomOutbox outbox;
     private final SentIds ids;
     private final InstantSource clock;
+    private final Runnable wakeSender;
 
-    /** @param subject to which the room's frames are published */
-    FrameMaker(String subject, RoomCodec codec, RoomOutbox outbox, SentIds ids, InstantSource clock) {
+    /**
+     * @param subject to which the room's frames are published
+     * @param wakeSender called when a frame could not be made, since further messages may wait
+     */
+    FrameMaker(
+            String subject, RoomCodec codec, RoomOutbox outbox, SentIds ids, InstantSource clock, Runnable wakeSender) {
         this.subject = subject;
         this.codec = codec;
         this.outbox = outbox;
         this.ids = ids;
         this.clock = clock;
+        this.wakeSender = wakeSender;
     }
 
     /** Returns the next frame; empty when no message waits. Fails the receipts of messages that cannot be sent. */
@@ -43,16 +49,8 @@ final class FrameMaker {
     }
 
     private Optional<OutgoingFrame> next(Supplier<String> id) {
-        while (true) {
-            List<PendingMessage> messages = outbox.take(codec.batchesMessages());
-            if (messages.isEmpty()) {
-                return Optional.empty();
-            }
-            Optional<OutgoingFrame> frame = make(id.get(), messages);
-            if (frame.isPresent()) {
-                return frame;
-            }
-        }
+        List<PendingMessage> messages = outbox.take(codec.batchesMessages());
+        return messages.isEmpty() ? Optional.empty() : make(id.get(), messages);
     }
 
     /** Returns a new frame with the same messages, sealed with the current key. */
@@ -80,12 +78,20 @@ final class FrameMaker {
             return Optional.of(new OutgoingFrame(
                     outbox, subject, id, epoch, () -> isRepeatable(epoch, madeAt), codec.encode(contents), messages));
         } catch (RuntimeException e) {
-            ClientException reason = e instanceof ClientException known
-                    ? known
-                    : new MessageDroppedException(outbox.room(), "it could not be sealed (" + e.getMessage() + ")");
-            outbox.release(messages);
-            messages.forEach(message -> message.receipt().completeExceptionally(reason));
+            drop(messages, e);
             return Optional.empty();
+        } catch (Error e) {
+            drop(messages, e);
+            throw e;
         }
+    }
+
+    private void drop(List<PendingMessage> messages, Throwable cause) {
+        ClientException reason = cause instanceof ClientException known
+                ? known
+                : new MessageDroppedException(outbox.room(), "it could not be sealed (" + cause.getMessage() + ")");
+        outbox.release(messages);
+        messages.forEach(message -> message.receipt().completeExceptionally(reason));
+        wakeSender.run();
     }
 }

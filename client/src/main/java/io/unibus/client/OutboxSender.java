@@ -92,8 +92,7 @@ final class OutboxSender implements AutoCloseable {
 
     /** Returns whether nothing is left to do for the sender's thread. */
     private boolean trySendHere(RoomChannel room, int messageLength) {
-        // An interrupt of the publisher leaves open whether a frame was sent, so it must be possible to repeat it.
-        if (!room.codec().detectsDuplicates() || Thread.currentThread().isInterrupted() || !lock.tryAcquire()) {
+        if (!lock.tryAcquire()) {
             return false;
         }
         try {
@@ -102,7 +101,7 @@ final class OutboxSender implements AutoCloseable {
             }
             boolean confirmationScheduled = !unconfirmed.isEmpty();
             room.flow().nextFrame().ifPresent(frame -> sendUnconfirmed(new SentFrame(room, frame)));
-            return confirmationScheduled;
+            return confirmationScheduled && schedule.nanosUntilConfirmation() > 0;
         } catch (RuntimeException | Error e) {
             failed(e);
             throw e;
@@ -202,6 +201,9 @@ final class OutboxSender implements AutoCloseable {
             generation = ""; // so it is sent again after the earlier ones
         }
         schedule.sent();
+        if (sent.room().outbox().isHalfFull()) {
+            schedule.confirmSoon(); // which frees its space
+        }
     }
 
     private boolean hasFramesOfLostConnection() {

@@ -94,7 +94,8 @@ final class RoomChannel implements AutoCloseable {
         this.refreshes = new SerialWorker(shared.ownThreads(), failure -> failed(failure, shared.onError()));
         this.dispatcher = new RoomDispatcher(id(), codec, listener, this::isClosed);
         InstantSource clock = InstantSource.system();
-        FrameMaker maker = new FrameMaker(publishedSubject, codec, outbox, shared.sentIds(), clock);
+        FrameMaker maker =
+                new FrameMaker(publishedSubject, codec, outbox, shared.sentIds(), clock, () -> sender.wake(this));
         this.flow = room.policy().history().isEmpty()
                 ? new LiveRoomFlow(id(), codec, dispatcher, maker, this::enqueue, clock)
                 : new StoredRoomFlow(

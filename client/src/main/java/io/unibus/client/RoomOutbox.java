@@ -141,6 +141,10 @@ final class RoomOutbox {
         notifyAll();
     }
 
+    synchronized boolean isHalfFull() {
+        return bytes >= maxBytes / 2;
+    }
+
     synchronized boolean isEmpty() {
         return bytes == 0 && waiting.isEmpty();
     }

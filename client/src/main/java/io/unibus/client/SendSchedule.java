@@ -45,6 +45,11 @@ final class SendSchedule {
         }
     }
 
+    /** Ends the delay of the confirmation of the frames that were sent. */
+    void confirmSoon() {
+        confirmAt = lastSentAt;
+    }
+
     /**
      * Notes that all frames have their receipts.
      *

@@ -83,8 +83,8 @@ public final class UnibusClientBuilder {
     }
 
     /**
-     * Sets the executor for handlers. It must run each task, and on another thread than the one that calls it. The caller
-     * shuts it down after closing the client.
+     * Sets the executor for handlers. It must accept each task without waiting, and run it on another thread than the
+     * one that calls it. The caller shuts it down after closing the client.
      */
     public UnibusClientBuilder executor(Executor executor) {
         threads = Optional.of(executor);

@@ -7,16 +7,15 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameMessage;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class FrameMakerTest {
     private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+    private int woken;
     private final FakeCodec codec = new FakeCodec();
     private final RoomOutbox outbox = new RoomOutbox(new RoomId("build-room"), 1_000, OverflowPolicy.FAIL);
     private final FrameMaker maker =
-            new FrameMaker("build-room", codec, outbox, new SentIds(SeededRandom.fresh()), () -> now);
+            new FrameMaker("build-room", codec, outbox, new SentIds(SeededRandom.fresh()), () -> now, () -> woken++);
 
     private OutgoingFrame frame() {
         outbox.add(FrameMessage.ofText("a"));
@@ -43,17 +42,15 @@ final class FrameMakerTest {
     }
 
     @Test
-    void aFrameThatCannotBeSealedDoesNotHoldUpTheNext() {
-        RoomOutbox large = new RoomOutbox(outbox.room(), 1 << 20, OverflowPolicy.FAIL);
-        PendingMessage lost = large.add(FrameMessage.ofText("a".repeat(300 << 10)));
-        PendingMessage next = large.add(FrameMessage.ofText("b"));
+    void aFrameThatCannotBeSealedFailsAndWakesTheSenderForTheNext() {
+        PendingMessage lost = outbox.add(FrameMessage.ofText("a"));
         codec.failures = 1;
 
-        Optional<OutgoingFrame> frame =
-                new FrameMaker("build-room", codec, large, new SentIds(SeededRandom.fresh()), () -> now).next();
+        assertThat(maker.next()).isEmpty();
 
         assertThat(lost.receipt()).isCompletedExceptionally();
-        assertThat(frame.map(OutgoingFrame::messages)).contains(List.of(next));
+        assertThat(outbox.isEmpty()).isTrue();
+        assertThat(woken).isOne();
     }
 
     @Test

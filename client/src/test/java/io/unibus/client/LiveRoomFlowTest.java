@@ -18,7 +18,8 @@ final class LiveRoomFlowTest {
             ROOM,
             codec,
             new RoomDispatcher(ROOM, codec, new ClientListener() {}, () -> false),
-            new FrameMaker("build-room", codec, outbox, new SentIds(SeededRandom.fresh()), InstantSource.system()),
+            new FrameMaker(
+                    "build-room", codec, outbox, new SentIds(SeededRandom.fresh()), InstantSource.system(), () -> {}),
             (length, handling) -> handling.run(),
             InstantSource.system());
 

@@ -45,6 +45,14 @@ final class SendScheduleTest {
     }
 
     @Test
+    void aDelayCanBeEnded() {
+        schedule.confirmed(false);
+        schedule.sent();
+        schedule.confirmSoon();
+        assertThat(schedule.nanosUntilConfirmation()).isZero();
+    }
+
+    @Test
     void confirmationsAreNoLongerDelayedOnceAReceiptWasAwaited() {
         schedule.confirmed(false);
         schedule.sent();

@@ -20,7 +20,9 @@ final class StoredSenderTest {
     private final SentIds ids = new SentIds(SeededRandom.fresh());
     private int woken;
     private final StoredSender sender = new StoredSender(
-            new FrameMaker("_W.build-room", codec, outbox, ids, InstantSource.system()), codec, waking -> woken++);
+            new FrameMaker("_W.build-room", codec, outbox, ids, InstantSource.system(), () -> {}),
+            codec,
+            waking -> woken++);
 
     private CompletableFuture<Receipt> publish(String text) {
         return outbox.add(FrameMessage.ofText(text)).receipt();

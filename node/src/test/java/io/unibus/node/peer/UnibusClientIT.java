@@ -190,9 +190,10 @@ final class UnibusClientIT {
     }
 
     /** The pauses vary, so that a publisher sends some messages itself, and the client's thread the others. */
-    @Test
-    void publishersThatPauseAndAreInterruptedLoseNoMessageAndNoReceipt() throws Exception {
-        BusRoom sending = connect(alice).createRoom();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void publishersThatPauseAndAreInterruptedLoseNoMessageAndNoReceipt(boolean encrypted) throws Exception {
+        BusRoom sending = connect(alice).createRoom(Optional.empty(), new RoomPolicy(encrypted));
         sending.invite(bob.endpoint());
         ReceivedMessages heard = new ReceivedMessages();
         connect(bob).room(sending.id()).subscribe(heard);
@@ -225,7 +226,7 @@ final class UnibusClientIT {
             BusRoom room, String prefix, List<String> texts, Queue<CompletableFuture<Receipt>> receipts) {
         for (String text : texts) {
             receipts.add(room.publish(prefix + text));
-            boolean unused = Thread.interrupted();
+            boolean unused = Thread.interrupted(); // or it would not pause
             LockSupport.parkNanos(random.nextInt(4_000_000));
         }
     }
