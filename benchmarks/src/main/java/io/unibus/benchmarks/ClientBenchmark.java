@@ -34,6 +34,7 @@ final class ClientBenchmark {
 
     private static final String BASELINE = "bare jnats";
     private static final int ALONE = 1_000;
+    private static final int LATENCY_TURNS = 7;
     /** The number of frames after which Java has compiled signatures and encryption; JDK 17 needs half of it. */
     private static final int WARM_UP_FRAMES = 50_000;
 
@@ -150,11 +151,22 @@ final class ClientBenchmark {
                                 BASELINE,
                                 bare);
             }
-            double bare = aloneMicros(raw);
-            double encrypted = aloneMicros(room);
-            run.report().compare("one message of 128 B", MeasureUnit.MICROS, encrypted, BASELINE, bare);
-            run.report().add("one message of 128 B, more than with " + BASELINE, MeasureUnit.MICROS, encrypted - bare);
+            measureLatency(raw, room);
         });
+    }
+
+    /** Measures in several turns, since the latency of a turn depends on which processors its threads happen to get. */
+    private void measureLatency(MessagePath raw, MessagePath room) throws Exception {
+        List<Double> bareTurns = new ArrayList<>();
+        List<Double> encryptedTurns = new ArrayList<>();
+        for (int turn = 0; turn < LATENCY_TURNS; turn++) {
+            bareTurns.add(aloneMicros(raw));
+            encryptedTurns.add(aloneMicros(room));
+        }
+        double bare = Stats.of(bareTurns).median();
+        double encrypted = Stats.of(encryptedTurns).median();
+        run.report().compare("one message of 128 B", MeasureUnit.MICROS, encrypted, BASELINE, bare);
+        run.report().add("one message of 128 B, more than with " + BASELINE, MeasureUnit.MICROS, encrypted - bare);
     }
 
     private void warmUp(MessagePath raw, MessagePath room) throws Exception {
