@@ -82,7 +82,8 @@ final class BusConnection implements AutoCloseable {
             String generation,
             AtomicBoolean reported) {
         void subscribe(String subject) {
-            subscriptions.computeIfAbsent(subject, connection::subscribe);
+            unsubscribe(subject); // an earlier subscription may have been denied
+            subscriptions.put(subject, connection.subscribe(subject));
         }
 
         void unsubscribe(String subject) {
@@ -100,6 +101,9 @@ final class BusConnection implements AutoCloseable {
 
         /** Handles that the server denied a subscription to a subject, or a publication on it. */
         void forbidden(String subject);
+
+        /** Handles what a handler has thrown, after which the client cannot continue. */
+        void failed(Throwable failure);
     }
 
     /**
@@ -185,7 +189,8 @@ final class BusConnection implements AutoCloseable {
                 && now != null
                 && now.connection().getStatus() == Connection.Status.CLOSED
                 && now.reported().compareAndSet(true, false)) {
-            listener.disconnected(String.valueOf(now.connection().getLastError()));
+            @Nullable String error = now.connection().getLastError();
+            listener.disconnected(error == null || error.isEmpty() ? "the node closed it, or did not answer" : error);
         }
     }
 
@@ -211,7 +216,6 @@ final class BusConnection implements AutoCloseable {
     synchronized void subscribeAgain(String subject) {
         MessageHandler handler = handlers.get(subject);
         if (handler != null) {
-            unsubscribe(subject, handler);
             subscribe(subject, handler);
         }
     }
@@ -253,6 +257,10 @@ final class BusConnection implements AutoCloseable {
             } while (discarded.get() && Thread.currentThread().isInterrupted());
             return !discarded.get();
         } catch (IllegalStateException e) { // closed, or its queue is full
+            return false;
+        } catch (IllegalArgumentException e) { // the server has announced limits that no node has
+            ClientLog.warn("leaving the bus at {0}, which refuses a valid message: {1}", now.server(), e.getMessage());
+            disconnect(now);
             return false;
         } finally {
             if (interrupted) {
@@ -309,19 +317,25 @@ final class BusConnection implements AutoCloseable {
         @Override
         public void message(String operation, Message message) {
             @Nullable Subscription subscription = message.getSubscription();
-            if (subscription == null) {
-                return; // it has ended
-            }
             try {
-                var unused = subscription.nextMessage(NO_WAIT);
-                @Nullable MessageHandler handler = handlers.get(subscription.getSubject());
-                if (handler != null) {
-                    handler.onMessage(message);
+                if (subscription != null && dequeue(subscription)) {
+                    handlers.getOrDefault(subscription.getSubject(), ignored -> {})
+                            .onMessage(message);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
+            } catch (RuntimeException | Error e) { // the library would hide the one, and stop reading after the other
+                listener.failed(e);
+            }
+        }
+
+        /** Empties the queue of a subscription, and returns whether that is still active. */
+        private boolean dequeue(Subscription subscription) throws InterruptedException {
+            try {
+                var unused = subscription.nextMessage(NO_WAIT);
+                return true;
             } catch (IllegalStateException e) {
-                ClientLog.debug("a message came while its subscription ended: {0}", e.getMessage());
+                return false;
             }
         }
     }
@@ -353,11 +367,15 @@ final class BusConnection implements AutoCloseable {
         closed = true;
         @Nullable Attachment now = current;
         if (now != null) {
-            try {
-                now.connection().close();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
+            disconnect(now);
+        }
+    }
+
+    private static void disconnect(Attachment attachment) {
+        try {
+            attachment.connection().close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 }

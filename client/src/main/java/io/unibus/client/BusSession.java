@@ -235,6 +235,11 @@ final class BusSession implements AutoCloseable {
                     .filter(channel -> channel.forbidden(subject))
                     .forEach(channel -> scheduleOpen(List.of(channel), GRANT_RETRY));
         }
+
+        @Override
+        public void failed(Throwable failure) {
+            onEnd.accept(failure);
+        }
     }
 
     @Override

@@ -55,8 +55,8 @@ final class LiveRoomFlow implements RoomFlow {
     }
 
     @Override
-    public void missed() {
-        ClientLog.warn("room {0}: a frame was dropped because the handlers are too slow", room);
+    public void missed(long frames) {
+        ClientLog.warn("room {0}: the handlers are too slow; frames that were dropped: {1}", room, frames);
     }
 
     @Override

@@ -32,6 +32,9 @@ final class RoomChannel implements AutoCloseable {
      */
     private static final long MAX_WAITING_BYTES = 16L << 20;
 
+    /** The memory that a waiting frame takes besides its bytes, roughly. */
+    private static final int FRAME_OVERHEAD = 128;
+
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
     private static final byte[] NO_BYTES = {};
     private static final String SEQUENCE = "Nats-Sequence";
@@ -53,6 +56,7 @@ final class RoomChannel implements AutoCloseable {
     private final Consumer<RoomChannel> scheduleOpen;
     private final AtomicBoolean ready = new AtomicBoolean();
     private final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong droppedFrames = new AtomicLong();
     /** The connection on which the bus has granted this room; empty when it has not. */
     private volatile String openedOn = "";
 
@@ -294,10 +298,13 @@ final class RoomChannel implements AutoCloseable {
     }
 
     /** Schedules the handling of a frame on the room's worker. The frame is lost when too many bytes wait there. */
-    private void enqueue(int length, Runnable handling) {
+    private void enqueue(int frameLength, Runnable handling) {
+        int length = frameLength + FRAME_OVERHEAD;
         if (waitingBytes.addAndGet(length) > MAX_WAITING_BYTES) {
             waitingBytes.addAndGet(-length);
-            flow.missed();
+            if (droppedFrames.getAndIncrement() == 0) {
+                worker.execute(() -> flow.missed(droppedFrames.getAndSet(0)));
+            }
             return;
         }
         worker.execute(() -> {

@@ -27,8 +27,8 @@ interface RoomFlow {
      */
     void received(byte[] bytes, String messageId, long sequence, long arrivedAt);
 
-    /** Handles the loss of a received frame, for which the queue had no space. */
-    void missed();
+    /** Handles the loss of a number of received frames, for which the queue had no space. */
+    void missed(long frames);
 
     /** Handles a new connection, before which frames may have been missed. */
     void reconnected();

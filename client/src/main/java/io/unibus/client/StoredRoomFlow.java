@@ -125,7 +125,7 @@ final class StoredRoomFlow implements RoomFlow {
     }
 
     @Override
-    public void missed() {
+    public void missed(long frames) {
         behind = true;
     }
 

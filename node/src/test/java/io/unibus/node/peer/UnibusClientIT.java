@@ -31,6 +31,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -261,6 +262,44 @@ final class UnibusClientIT {
         }
         assertThat(heard.messages())
                 .allMatch(message -> message.isMine() == message.text().startsWith("question"));
+    }
+
+    @Test
+    void emptyMessagesCannotFillTheHeapOfASlowReceiver() throws Exception {
+        int flood = 150_000;
+        UnibusClient sender = connect(alice);
+        UnibusClient receiver = connect(bob);
+        BusRoom flooded = sender.createRoom(Optional.empty(), new RoomPolicy(false));
+        BusRoom other = sender.createRoom();
+        flooded.invite(bob.endpoint());
+        other.invite(bob.endpoint());
+        ReceivedMessages heard = new ReceivedMessages();
+        ReceivedMessages heardInOther = new ReceivedMessages();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        AtomicInteger empty = new AtomicInteger();
+        receiver.room(other.id()).subscribe(heardInOther);
+        receiver.room(flooded.id()).subscribe(message -> {
+            if (message.text().isEmpty()) {
+                released.join();
+                empty.incrementAndGet();
+            } else {
+                heard.accept(message);
+            }
+        });
+        heard.publishUntilAnswered(flooded, "first", "first");
+
+        try {
+            for (int i = 1; i < flood; i++) {
+                var unused = flooded.publish("");
+            }
+            flooded.publish("").get(40, TimeUnit.SECONDS);
+            heardInOther.publishUntilAnswered(other, "all have arrived", "all have arrived");
+        } finally {
+            released.complete(true);
+        }
+
+        heard.publishUntilAnswered(flooded, "last", "last");
+        assertThat(empty.get()).isBetween(1, flood - 1);
     }
 
     @Test
