@@ -99,7 +99,10 @@ public final class BenchmarkCommand {
     private boolean run(BenchmarkPart part) {
         try (ScratchDirectory scratch = ScratchDirectory.create(scratchParent())) {
             report.begin(part.label());
-            part.run(new BenchmarkRun(part, root, scratch, report, options));
+            BenchmarkRun run = new BenchmarkRun(part, root, scratch, report, options);
+            long begin = System.nanoTime();
+            part.run(run);
+            run.say("took " + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin) + " s");
             return true;
         } catch (Exception | AssertionError e) {
             tell(part.label() + " failed", e);

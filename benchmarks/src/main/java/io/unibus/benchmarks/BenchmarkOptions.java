@@ -10,6 +10,7 @@ import java.util.stream.Stream;
  * @param parts in the order in which they run
  * @param rounds how often everything is measured
  * @param seconds the duration of each load
+ * @param warmUp the seconds of writes for each node before the part {@code writes} measures
  * @param connections the numbers of connections of the loads, one after the other
  * @param memberships the size of the largest store of the part {@code growth}
  * @param records the number of records of the part {@code migration}
@@ -19,14 +20,15 @@ record BenchmarkOptions(
         List<BenchmarkPart> parts,
         int rounds,
         int seconds,
+        int warmUp,
         List<Integer> connections,
         int memberships,
         int records,
         boolean isJson) {
     private static final BenchmarkOptions DEFAULT =
-            new BenchmarkOptions(List.of(), 3, 2, List.of(1, 16, 128), 100_000, 100_000, false);
+            new BenchmarkOptions(List.of(), 3, 2, 10, List.of(1, 16, 128), 100_000, 100_000, false);
     private static final BenchmarkOptions QUICK =
-            new BenchmarkOptions(List.of(), 1, 1, List.of(16), 1_000, 1_000, false);
+            new BenchmarkOptions(List.of(), 1, 1, 1, List.of(16), 1_000, 1_000, false);
 
     /**
      * Parses a command line.
@@ -38,6 +40,7 @@ record BenchmarkOptions(
         List<BenchmarkPart> parts = new ArrayList<>();
         int rounds = base.rounds;
         int seconds = base.seconds;
+        int warmUp = base.warmUp;
         int memberships = base.memberships;
         int records = base.records;
         boolean isJson = false;
@@ -48,6 +51,7 @@ record BenchmarkOptions(
                 case "--json" -> isJson = true;
                 case "--rounds" -> rounds = number(arguments, ++i);
                 case "--seconds" -> seconds = number(arguments, ++i);
+                case "--warm-up" -> warmUp = number(arguments, ++i);
                 case "--memberships" -> memberships = number(arguments, ++i);
                 case "--records" -> records = number(arguments, ++i);
                 default ->
@@ -58,7 +62,8 @@ record BenchmarkOptions(
         }
         Stream<BenchmarkPart> chosen = Stream.of(BenchmarkPart.values())
                 .filter(part -> parts.isEmpty() ? part.isDefault() : parts.contains(part));
-        return new BenchmarkOptions(chosen.toList(), rounds, seconds, base.connections, memberships, records, isJson);
+        return new BenchmarkOptions(
+                chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, isJson);
     }
 
     private static int number(List<String> arguments, int index) {

@@ -17,8 +17,6 @@ final class WriteBenchmark {
     private static final String CALLER = SampleRooms.endpoint(0).nkey();
     private static final int WARM_UP_CONNECTIONS = 16;
     private static final int SETTLING_LOAD_SECONDS = 5;
-    /** The length of the warm-up for each node, in loads: the nodes share the processors while Java compiles. */
-    private static final int WARM_UP_LOADS = 5;
 
     private final BenchmarkRun run;
     private final HttpLoad load;
@@ -61,7 +59,7 @@ final class WriteBenchmark {
         var unused = load.perSecond(
                 creation(node),
                 WARM_UP_CONNECTIONS,
-                members * WARM_UP_LOADS * run.options().seconds());
+                members * run.options().warmUp()); // the nodes share the processors while Java compiles
         run.say(name + ": changes one after the other");
         try (HttpCaller caller = new HttpCaller(node, CALLER)) {
             new RoomChanges(run, name, caller, baselines).measure();

@@ -25,10 +25,11 @@ final class BenchmarkOptionsTest {
 
     @Test
     void optionsReplaceThoseOfTheQuickRun() {
-        BenchmarkOptions options = BenchmarkOptions.parse(List.of("--rounds", "7", "--quick"));
+        BenchmarkOptions options = BenchmarkOptions.parse(List.of("--rounds", "7", "--quick", "--warm-up", "40"));
 
         assertThat(options.rounds()).isEqualTo(7);
         assertThat(options.seconds()).isEqualTo(1);
+        assertThat(options.warmUp()).isEqualTo(40);
     }
 
     @Test
