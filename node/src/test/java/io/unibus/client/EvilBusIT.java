@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -291,6 +292,21 @@ final class EvilBusIT {
         assertThat(bus.logins().subList(before, bus.logins().size()))
                 .isNotEmpty()
                 .noneMatch(login -> login.matches(".*\"sig\":\"[^\"]+\".*"));
+    }
+
+    @Test
+    void aServerThatAllowsOnlyTinyMessagesDoesNotEndTheClient() throws Exception {
+        bus.greet(line -> line.replaceAll("\"max_payload\":[0-9]+", "\"max_payload\":16"));
+        scene.restartBob();
+        int logins = bus.logins().size();
+
+        CompletableFuture<Receipt> receipt = scene.victim.publish("sent in the end");
+        WatchedPeer.await(() -> bus.logins().size() > logins, "the client does not connect again");
+        bus.greet(UnaryOperator.identity());
+
+        receipt.get(20, TimeUnit.SECONDS);
+        scene.bob.awaitShown("sent in the end");
+        assertThat(bus.published(subject)).hasSize(1);
     }
 
     @Test
