@@ -324,8 +324,8 @@ final class BusConnection implements AutoCloseable {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-            } catch (RuntimeException | Error e) { // the library would hide the one, and stop reading after the other
-                listener.failed(e);
+            } catch (RuntimeException | Error e) {
+                listener.failed(e); // the library would hide an exception, and stop reading after an error
             }
         }
 

@@ -58,11 +58,11 @@ public final class BusRoom {
      * are sent, without the type.
      *
      * @param bytes at most 900 KiB; not copied, so they must not change until the receipt is there
-     * @return the receipt, completed on a thread of the client or, if sealing fails, of a publisher: what depends on it must not block, or use the {@code
-     *     ...Async} methods. Fails with {@link OutcomeUnknownException} when it is unknown whether the message was sent:
-     *     when the client is closed meanwhile, or when the connection is lost and the message cannot be sent again, as
-     *     in a room without encryption or after some minutes; and with another {@link ClientException} when it was not
-     *     sent
+     * @return the receipt, completed on a thread of the client or, if sealing fails, of a publisher: what depends on it
+     *     must not block, or use the {@code ...Async} methods. Fails with {@link OutcomeUnknownException} when it is
+     *     unknown whether the message was sent: when the client is closed meanwhile, or when the connection is lost and
+     *     the message cannot be sent again, as in a room without encryption or after some minutes; and with another
+     *     {@link ClientException} when it was not sent
      * @throws OutboxFullException when the outbox is full, by default after waiting for 5 s
      * @throws io.unibus.protocol.MalformedException when the message is too long
      * @throws ClientException when the room is no longer used

@@ -38,7 +38,7 @@ final class OutboxSender implements AutoCloseable {
 
     private final BusConnection bus;
     private final Consumer<Error> onError;
-    private final LinkedBlockingQueue<RoomChannel> ready = new LinkedBlockingQueue<>();
+    private final LinkedBlockingQueue<RoomChannel> scheduled = new LinkedBlockingQueue<>();
     private final Thread thread;
 
     /**
@@ -78,20 +78,23 @@ final class OutboxSender implements AutoCloseable {
 
     /** Schedules sending of the messages in a room's outbox. */
     void wake(RoomChannel room) {
-        if (room.markReady()) {
-            ready.add(room);
+        if (room.markScheduled()) {
+            scheduled.add(room);
         }
     }
 
     /** Sends a message that was just added to a room's outbox, or schedules that. Never waits. */
     void published(RoomChannel room, int messageLength) {
-        if (!room.isReady() && !trySendHere(room, messageLength)) {
+        if (!room.isScheduled() && !tryFinishOnThisThread(room, messageLength)) {
             wake(room);
         }
     }
 
-    /** Returns whether nothing is left to do for the sender's thread. */
-    private boolean trySendHere(RoomChannel room, int messageLength) {
+    /**
+     * Sends the message on the publisher's thread, if the schedule allows it. Returns false if the sender's thread must be
+     * woken: to send the message, or to have it confirmed.
+     */
+    private boolean tryFinishOnThisThread(RoomChannel room, int messageLength) {
         if (!lock.tryAcquire()) {
             return false;
         }
@@ -122,7 +125,8 @@ final class OutboxSender implements AutoCloseable {
         try {
             long idleNanos = Long.MAX_VALUE;
             while (!closed) {
-                idleNanos = work(ready.poll(Math.min(idleNanos, IDLE_LIMIT.toNanos()), TimeUnit.NANOSECONDS));
+                idleNanos =
+                        sendAndConfirm(scheduled.poll(Math.min(idleNanos, IDLE_LIMIT.toNanos()), TimeUnit.NANOSECONDS));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -139,7 +143,7 @@ final class OutboxSender implements AutoCloseable {
      * @param room null when none has messages
      * @return the nanoseconds until there is work without a new message
      */
-    private long work(@Nullable RoomChannel room) throws InterruptedException {
+    private long sendAndConfirm(@Nullable RoomChannel room) throws InterruptedException {
         lock.acquire();
         try {
             if (room != null) {
@@ -172,7 +176,7 @@ final class OutboxSender implements AutoCloseable {
     }
 
     private void sendNext(RoomChannel room) throws InterruptedException {
-        room.clearReady();
+        room.clearScheduled();
         awaitConnection();
         if (hasFramesOfLostConnection()) {
             confirm(); // earlier frames may have been lost with their connection, and go first
@@ -202,7 +206,7 @@ final class OutboxSender implements AutoCloseable {
         }
         schedule.sent();
         if (sent.room().outbox().isHalfFull()) {
-            schedule.confirmSoon(); // which frees its space
+            schedule.confirmNow(); // which frees its space
         }
     }
 

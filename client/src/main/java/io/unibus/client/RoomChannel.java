@@ -54,7 +54,7 @@ final class RoomChannel implements AutoCloseable {
     private final String publishedSubject;
     private final OutboxSender sender;
     private final Consumer<RoomChannel> scheduleOpen;
-    private final AtomicBoolean ready = new AtomicBoolean();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final AtomicLong droppedFrames = new AtomicLong();
     /** The connection on which the bus has granted this room; empty when it has not. */
@@ -270,16 +270,16 @@ final class RoomChannel implements AutoCloseable {
      * Marks the room as having something to send. Returns whether it was not marked before; then the caller must
      * schedule it.
      */
-    boolean markReady() {
-        return !ready.get() && ready.compareAndSet(false, true);
+    boolean markScheduled() {
+        return !scheduled.get() && scheduled.compareAndSet(false, true);
     }
 
-    boolean isReady() {
-        return ready.get();
+    boolean isScheduled() {
+        return scheduled.get();
     }
 
-    void clearReady() {
-        ready.set(false);
+    void clearScheduled() {
+        scheduled.set(false);
     }
 
     /** Runs a task on the room's worker, between two messages. */

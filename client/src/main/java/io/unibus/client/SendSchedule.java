@@ -46,7 +46,7 @@ final class SendSchedule {
     }
 
     /** Ends the delay of the confirmation of the frames that were sent. */
-    void confirmSoon() {
+    void confirmNow() {
         confirmAt = lastSentAt;
     }
 

@@ -48,7 +48,7 @@ final class SendScheduleTest {
     void aDelayCanBeEnded() {
         schedule.confirmed(false);
         schedule.sent();
-        schedule.confirmSoon();
+        schedule.confirmNow();
         assertThat(schedule.nanosUntilConfirmation()).isZero();
     }
 
