@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class OutcomeResolver<T> {
     private static final int MAX_UNANSWERED = 4;
-    /** Three writers without pauses lose two of three races each; 40 in a row are lost once in ten million changes. */
+    /**
+     * Three writers without pauses lose two of three races each on average. The one that has lost must first verify the
+     * winner's links, so on an overloaded machine it can lose this many in a row.
+     */
     private static final int MAX_LOST_RACES = 40;
 
     private static final long MAX_PAUSE_NANOS = 16_000_000;
