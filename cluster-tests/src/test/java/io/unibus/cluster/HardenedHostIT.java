@@ -30,14 +30,15 @@ final class HardenedHostIT {
             "UNIBUS_PORT_8420_TCP_ADDR", "10.0.0.7");
 
     /**
-     * A script that shows this build and a directory of the test under paths that any user may enter, and then runs
+     * A script that puts this build and a directory of the test under paths that any user may enter, and then runs
      * {@code bin/unibus} as another user. Arguments: the build, the directory, the mount options of {@code /tmp}, and
      * those of unibus.
      */
     private static final String CONTAINER = """
             mount -t tmpfs -o mode=1777 none /mnt
-            mkdir /mnt/unibus /mnt/volume
-            mount --bind "$1" /mnt/unibus
+            mkdir /mnt/volume
+            install -D -m 755 "$1/bin/unibus" /mnt/unibus/bin/unibus
+            install -D -m 644 "$1/node/target/unibus.jar" /mnt/unibus/node/target/unibus.jar
             mount --bind "$2" /mnt/volume
             mount -t tmpfs -o "$3" none /tmp
             shift 3
