@@ -111,6 +111,25 @@ final class LauncherIT {
     }
 
     @Test
+    void classDataOfTheFirstBuildIsThatOfLaterCommands() throws IOException {
+        Path clone = directory.resolve("clone");
+        Path launcher = Files.createDirectories(clone.resolve("bin")).resolve("unibus");
+        Files.copy(Unibus.root().resolve("bin/unibus"), launcher);
+        Path target = clone.resolve("node/target");
+        Path tools = directory.resolve("jdk/bin");
+        Path mvn = Files.writeString(tools.resolve("mvn"), "#!/bin/sh\n: >'" + target + "/unibus.jar'\n");
+        Files.setPosixFilePermissions(mvn, PosixFilePermissions.fromString("rwxr-xr-x"));
+        String path = "PATH=" + tools + ":" + System.getenv("PATH");
+        String[] command = {"env", "-i", path, launcher.toString(), "version"};
+
+        assertThat(output(command)).contains("unibus: building");
+        String afterFirst = output("ls", target.toString());
+        assertThat(output(command)).doesNotContain("unibus: building");
+
+        assertThat(afterFirst).contains(".jsa").isEqualTo(output("ls", target.toString()));
+    }
+
+    @Test
     void localeThatIsNotInstalledIsReplacedByOneWithAllCharacters() throws IOException {
         assertThat(output(
                         "env",
