@@ -146,9 +146,8 @@ public final class ControlPlane {
                         () -> whileFresh(
                                         caller,
                                         () -> NewRoom.decide(request, id, caller.endpoint(), now())
-                                                .flatMap(created -> links.create(created, request.link()))
-                                                .flatMap(this::withinHistoryBudget))
-                                .flatMap(store::createRoom))
+                                                .flatMap(created -> links.create(created, request.link())))
+                                .flatMap(created -> commitCreation(caller, created)))
                 .map(created -> {
                     histories.created(created.room());
                     hints.accept(created.members().keySet());
@@ -156,11 +155,11 @@ public final class ControlPlane {
                 });
     }
 
-    private Outcome<NewRoom> withinHistoryBudget(NewRoom created) {
-        return histories
-                .findRejection(created.room().policy())
-                .map(Outcome::<NewRoom>refused)
-                .orElseGet(() -> Outcome.done(created));
+    private Outcome<RoomState> commitCreation(AdmittedCaller caller, NewRoom created) {
+        return histories.createWithinBudget(created.room().policy(), () -> {
+            requireFresh(caller); // it may have waited for other creations
+            return store.createRoom(created);
+        });
     }
 
     /**

@@ -1,10 +1,16 @@
 package io.unibus.node.history;
 
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.Store;
+import io.unibus.store.errors.StoreUnavailableException;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Limits the total size of the histories of all rooms. Rooms that are created on several nodes at the same moment can
@@ -19,6 +25,7 @@ final class HistoryBudget {
     private final Store store;
     private final IntSupplier replicas;
     private final long mostBytes;
+    private final ReentrantLock creating = new ReentrantLock(true);
 
     /**
      * @param replicas the present number of replicas of each history
@@ -30,8 +37,38 @@ final class HistoryBudget {
         this.mostBytes = mostBytes;
     }
 
+    /**
+     * Creates a room if its history fits into the budget. Creations run one after the other, so that each counts those
+     * before it, except one whose outcome is still unknown.
+     *
+     * @param limit the longest wait for other creations
+     * @throws StoreUnavailableException when they take longer
+     */
+    <T> Outcome<T> createWithin(HistoryPolicy wanted, Duration limit, Supplier<Outcome<T>> creation) {
+        awaitTurn(limit);
+        try {
+            return findRejection(wanted).map(Outcome::<T>refused).orElseGet(creation);
+        } finally {
+            creating.unlock();
+        }
+    }
+
+    private void awaitTurn(Duration limit) {
+        try {
+            if (!creating.tryLock(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+                throw new StoreUnavailableException(
+                        "the room was not created: other rooms with a history took longer than " + limit.toMillis()
+                                + " ms to create; try again",
+                        null);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreUnavailableException("the room was not created: the node is stopping", e);
+        }
+    }
+
     /** Returns why a room with this history is refused; empty if it fits into the budget. */
-    Optional<Rejection> findRejection(HistoryPolicy wanted) {
+    private Optional<Rejection> findRejection(HistoryPolicy wanted) {
         long used = store.roomsWithHistory().stream()
                 .flatMap(room -> room.policy().history().stream())
                 .mapToLong(this::size)

@@ -3,14 +3,14 @@ package io.unibus.node.history;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
-import io.unibus.store.Rejection;
+import io.unibus.store.Outcome;
 import io.unibus.store.Store;
 import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Manages the histories of rooms: limits their total size, maintains their streams, and reads them for members.
@@ -72,9 +72,15 @@ public final class RoomHistories implements AutoCloseable {
         keeper.start();
     }
 
-    /** Returns why another room with this policy is refused; empty if it is not. */
-    public Optional<Rejection> findRejection(RoomPolicy policy) {
-        return policy.history().flatMap(budget::findRejection);
+    /**
+     * Runs the creation of a room, unless the room has a history that does not fit into the budget of all histories.
+     *
+     * @throws io.unibus.store.errors.StoreUnavailableException when other creations delay it for the operation time-out
+     */
+    public <T> Outcome<T> createWithinBudget(RoomPolicy policy, Supplier<Outcome<T>> creation) {
+        return policy.history()
+                .map(history -> budget.createWithin(history, opTimeout, creation))
+                .orElseGet(creation);
     }
 
     /**

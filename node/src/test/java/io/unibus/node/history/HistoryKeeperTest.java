@@ -1,6 +1,7 @@
 package io.unibus.node.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.node.control.MemoryStore;
 import io.unibus.protocol.CreateRoomRequest;
@@ -13,14 +14,17 @@ import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.RoomState;
+import io.unibus.store.errors.StoreUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -146,15 +150,35 @@ final class HistoryKeeperTest {
         await(() -> streams.names(LIMIT).equals(Set.of("ROOM_unknown")));
     }
 
+    private Outcome<Room> create(HistoryBudget budget, String id, HistoryPolicy history) {
+        return budget.createWithin(history, LIMIT, () -> Outcome.done(room(id, history)));
+    }
+
     @Test
     void historiesBeyondTheBudgetAreRefused() {
         HistoryBudget budget = new HistoryBudget(store, () -> 1, 3L << 20);
         HistoryPolicy two = new HistoryPolicy(Duration.ofHours(1), 2L << 20);
-        assertThat(budget.findRejection(two)).isEmpty();
-        room("a", two);
-        assertThat(budget.findRejection(MEBIBYTE)).isEmpty();
-        assertThat(budget.findRejection(two)).contains(new Rejection.HistoryFull(2L << 20, 2L << 20, 3L << 20));
-        assertThat(new HistoryBudget(store, () -> 3, 31L << 20).findRejection(MEBIBYTE))
-                .contains(new Rejection.HistoryFull(16L << 20, 16L << 20, 31L << 20));
+        assertThat(create(budget, "a", two)).isInstanceOf(Outcome.Done.class);
+        assertThat(create(budget, "b", two))
+                .isEqualTo(Outcome.refused(new Rejection.HistoryFull(2L << 20, 2L << 20, 3L << 20)));
+        assertThat(create(new HistoryBudget(store, () -> 3, 31L << 20), "b", MEBIBYTE))
+                .isEqualTo(Outcome.refused(new Rejection.HistoryFull(16L << 20, 16L << 20, 31L << 20)));
+        assertThat(create(budget, "b", MEBIBYTE)).isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void creationWaitsForTheOneThatMayUseUpTheBudget() {
+        HistoryBudget budget = new HistoryBudget(store, () -> 1, 1L << 20);
+        Supplier<Outcome<Room>> second =
+                () -> budget.createWithin(MEBIBYTE, Duration.ofMillis(1), () -> Outcome.done(room("b", MEBIBYTE)));
+
+        Outcome<Room> first = budget.createWithin(MEBIBYTE, LIMIT, () -> {
+            assertThatThrownBy(CompletableFuture.supplyAsync(second)::join)
+                    .hasCauseInstanceOf(StoreUnavailableException.class);
+            return Outcome.done(room("a", MEBIBYTE));
+        });
+
+        assertThat(first).isInstanceOf(Outcome.Done.class);
+        assertThat(second.get()).isInstanceOf(Outcome.Refused.class);
     }
 }
