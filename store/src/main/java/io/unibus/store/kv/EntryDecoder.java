@@ -5,9 +5,11 @@ import io.nats.client.impl.Headers;
 import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class EntryDecoder {
     private static final String OPERATION = "KV-Operation";
     private static final String MARKER = "Nats-Marker-Reason";
+
+    /** The form of a time before its {@code Z}, where each 0 stands for a digit. The fraction can be shorter. */
+    private static final String PLAIN_UTC = "0000-00-00T00:00:00.000000000";
+
+    private static final int FRACTION = PLAIN_UTC.indexOf('.') + 1;
 
     private EntryDecoder() {}
 
@@ -95,9 +102,49 @@ final class EntryDecoder {
     /** Returns a time in the format of RFC 3339; null when it is absent or malformed. */
     static @Nullable Instant time(@Nullable String text) {
         try {
-            return text == null ? null : OffsetDateTime.parse(text).toInstant();
-        } catch (DateTimeParseException e) {
+            if (text == null) {
+                return null;
+            }
+            return isPlainUtc(text)
+                    ? plainUtc(text)
+                    : OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeException e) {
             return null;
         }
+    }
+
+    /**
+     * Returns whether a text is a time in the form that the servers write. The general parser would take a sixth of the time that
+     * a view needs for an entry.
+     */
+    private static boolean isPlainUtc(String text) {
+        int zone = text.length() - 1;
+        boolean fits = zone > FRACTION && zone <= PLAIN_UTC.length() && text.charAt(zone) == 'Z';
+        for (int at = 0; fits && at < zone; at++) {
+            char next = text.charAt(at);
+            fits = PLAIN_UTC.charAt(at) == '0' ? next >= '0' && next <= '9' : next == PLAIN_UTC.charAt(at);
+        }
+        return fits;
+    }
+
+    private static Instant plainUtc(String text) {
+        int zone = text.length() - 1;
+        int nanos = digits(text, FRACTION, zone);
+        for (int at = zone; at < PLAIN_UTC.length(); at++) {
+            nanos *= 10;
+        }
+        return LocalDateTime.of(
+                        digits(text, 0, 4),
+                        digits(text, 5, 7),
+                        digits(text, 8, 10),
+                        digits(text, 11, 13),
+                        digits(text, 14, 16),
+                        digits(text, 17, 19),
+                        nanos)
+                .toInstant(ZoneOffset.UTC);
+    }
+
+    private static int digits(String text, int from, int end) {
+        return Integer.parseInt(text, from, end, 10);
     }
 }
