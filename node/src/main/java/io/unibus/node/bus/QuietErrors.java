@@ -1,7 +1,10 @@
 package io.unibus.node.bus;
 
 import io.nats.client.Connection;
+import io.nats.client.Consumer;
 import io.nats.client.ErrorListener;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,6 +14,22 @@ import org.slf4j.LoggerFactory;
  */
 final class QuietErrors implements ErrorListener {
     private static final Logger log = LoggerFactory.getLogger(QuietErrors.class);
+
+    private static final long REPORT_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final AtomicLong dropReportedAt = new AtomicLong(System.nanoTime() - REPORT_INTERVAL_NANOS);
+
+    /** Logs that messages were dropped, at most once a minute. */
+    @Override
+    public void slowConsumerDetected(Connection connection, Consumer consumer) {
+        long now = System.nanoTime();
+        long last = dropReportedAt.get();
+        if (now - last >= REPORT_INTERVAL_NANOS && dropReportedAt.compareAndSet(last, now)) {
+            log.warn(
+                    "messages from nats-server arrive faster than this node handles them, so some were dropped. If they were"
+                            + " records, reads fail until the node has read them again. If this lasts, give the host more processors");
+        }
+    }
 
     @Override
     public void errorOccurred(Connection connection, String error) {

@@ -19,6 +19,9 @@ interface AppliedPosition {
     /** Returns the last revision that the view has applied. */
     long applied();
 
+    /** Returns whether entries have arrived in this process that the view has not been given yet. */
+    boolean hasBacklog();
+
     /** Completes when the view has applied a revision; fails when the bucket is rebuilt or the follower is closed. */
     CompletableFuture<Void> awaitApplied(long revision);
 
@@ -58,6 +61,11 @@ interface AppliedPosition {
         @Override
         public long applied() {
             return 0;
+        }
+
+        @Override
+        public boolean hasBacklog() {
+            return false;
         }
 
         @Override

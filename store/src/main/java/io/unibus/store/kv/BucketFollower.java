@@ -117,6 +117,11 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
         return applied;
     }
 
+    @Override
+    public boolean hasBacklog() {
+        return subscription.hasBacklog();
+    }
+
     /** Returns the number of repairs so far, the initial read included. */
     public long repairs() {
         lock.lock();

@@ -2,16 +2,26 @@ package io.unibus.store.kv;
 
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
+import io.nats.client.Message;
 import io.unibus.store.errors.StoreUnavailableException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Receives the republished entries of a bucket by a plain NATS subscription. Thread-safe. */
+/**
+ * Receives the republished entries of a bucket by a plain NATS subscription. Entries that arrive while the backlog is full
+ * are dropped, which the follower notices as a gap. Thread-safe.
+ */
 public final class JetStreamRepublishSubscription implements RepublishSubscription {
+    /** An entry takes about a kilobyte besides its value, so the default of the client library would fill the heap. */
+    static final int MAX_BACKLOG_ENTRIES = 10_000;
+
+    private static final long MAX_BACKLOG_BYTES = 16L << 20;
+
     private final ConnectionSource connections;
     private final KvBucket bucket;
     private @Nullable Connection subscribed;
-    private @Nullable Dispatcher dispatcher;
+    private volatile @Nullable Dispatcher dispatcher;
+    private volatile boolean delivering;
     private boolean closed;
 
     public JetStreamRepublishSubscription(ConnectionSource connections, KvBucket bucket) {
@@ -29,17 +39,32 @@ public final class JetStreamRepublishSubscription implements RepublishSubscripti
         if (connection != subscribed) {
             release();
             try {
-                dispatcher = connection.createDispatcher();
+                Dispatcher created = connection.createDispatcher();
+                created.setPendingLimits(MAX_BACKLOG_ENTRIES, MAX_BACKLOG_BYTES);
+                dispatcher = created;
                 subscribed = connection;
-                dispatcher.subscribe(
-                        bucket.republishSubject(">"),
-                        message -> EntryDecoder.of(bucket, message).ifPresent(sink));
+                created.subscribe(bucket.republishSubject(">"), message -> deliver(message, sink));
             } catch (IllegalStateException e) {
                 release();
                 throw unavailable("the connection was closed", e);
             }
         }
         return session;
+    }
+
+    private void deliver(Message message, Consumer<BucketEntry> sink) {
+        delivering = true;
+        try {
+            EntryDecoder.of(bucket, message).ifPresent(sink);
+        } finally {
+            delivering = false;
+        }
+    }
+
+    @Override
+    public boolean hasBacklog() {
+        Dispatcher present = dispatcher;
+        return (present != null && present.getPendingMessageCount() > 0) || delivering;
     }
 
     @Override

@@ -338,8 +338,9 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
     }
 
     /**
-     * Fetches a revision once the view stands still before it. A view that advances is only behind, as on a busy host, and a
-     * repair would stop all reads and add to the load.
+     * Fetches a revision once the view stands still before it and has nothing left to apply. A server republishes an entry
+     * before it acknowledges the write, so the entry was most likely lost. Any other view is only behind, as on a busy host or
+     * after a garbage collection, and a repair would stop all reads and add to the load.
      */
     private void fetchWhenStalled(long revision, CompletableFuture<Void> reached) {
         long before = applied.applied();
@@ -347,7 +348,7 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
             if (reached.isDone()) {
                 return;
             }
-            if (applied.applied() > before) {
+            if (applied.hasBacklog() || applied.applied() > before) {
                 fetchWhenStalled(revision, reached);
             } else {
                 applied.fetch(revision);

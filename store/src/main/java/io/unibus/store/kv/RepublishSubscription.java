@@ -25,6 +25,9 @@ public interface RepublishSubscription extends AutoCloseable {
      */
     Session session();
 
+    /** Returns whether entries have arrived in this process that the sink has not finished with. Does not block. */
+    boolean hasBacklog();
+
     @Override
     void close();
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -24,8 +25,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,6 +122,11 @@ class BucketFollowerIT {
         }
 
         @Override
+        public boolean hasBacklog() {
+            return subscription.hasBacklog();
+        }
+
+        @Override
         public void close() {
             subscription.close();
         }
@@ -152,6 +161,73 @@ class BucketFollowerIT {
             assertThat(recorder.value("a")).isEqualTo("v" + i);
         }
         assertThat(Duration.ofNanos(slowest)).isLessThan(Duration.ofMillis(500));
+    }
+
+    /** Delays the delivery of entries while it is held, as a busy host does, and loses none. */
+    private static Supplier<Boolean> delayedBy(Lock held, AtomicInteger delivered) {
+        return () -> {
+            held.lock();
+            try {
+                delivered.incrementAndGet();
+                return false;
+            } finally {
+                held.unlock();
+            }
+        };
+    }
+
+    @Test
+    void viewThatOnlyWaitsForAProcessorIsNotRepaired() {
+        Connection connection = servers(3).connect(0);
+        Lock processor = new ReentrantLock();
+        Followed followed = new Followed(() -> connection, delayedBy(processor, new AtomicInteger()));
+        followed.barrier.confirm();
+        long repairs = followed.follower.repairs();
+        long puts = followed.barrier.figures().puts();
+
+        CompletableFuture<ReadBarrier.Confirmation> asked;
+        processor.lock();
+        try {
+            asked = followed.barrier.boundedStale();
+            Servers.await("overdue barrier", () -> followed.barrier.figures().puts() > puts + 1);
+        } finally {
+            processor.unlock();
+        }
+
+        ReadBarrier.await(asked);
+        assertThat(followed.follower.repairs()).isEqualTo(repairs);
+    }
+
+    @Test
+    void backlogIsBoundedAndWhatItDropsIsReadFromAReplica() {
+        Connection connection = servers(3).connect(0);
+        Lock processor = new ReentrantLock();
+        AtomicInteger delivered = new AtomicInteger();
+        Followed followed = new Followed(() -> connection, delayedBy(processor, delivered));
+        followed.barrier.confirm();
+        int batch = 500;
+        int entries = JetStreamRepublishSubscription.MAX_BACKLOG_ENTRIES + 2 * batch;
+
+        processor.lock();
+        try {
+            for (int first = 0; first < entries; first += batch) {
+                List<BatchPut> puts = IntStream.range(first, first + batch)
+                        .mapToObj(key -> new BatchPut("k" + key, bytes("v"), Precondition.NOTHING))
+                        .toList();
+                assertThat(followed.writes.putAll(BUCKET, puts).join()).isPresent();
+            }
+        } finally {
+            processor.unlock();
+        }
+
+        Servers.await(
+                "all entries",
+                () -> followed.barrier
+                        .boundedStale()
+                        .handle((done, failure) -> failure == null)
+                        .join());
+        assertThat(recorder.records()).hasSize(entries);
+        assertThat(delivered.get()).isLessThan(entries - batch);
     }
 
     @Test

@@ -54,6 +54,11 @@ class BucketFollowerTest {
         }
 
         @Override
+        public boolean hasBacklog() {
+            return false;
+        }
+
+        @Override
         public Optional<BucketEntry> readReplica(KvBucket bucket, String key) {
             throw new AssertionError("followers read pages");
         }

@@ -63,6 +63,7 @@ class QuorumReadBarrierTest {
         long generation;
         long applied;
         boolean holdsBack;
+        boolean backlog;
         int fetches;
         int rebuilds;
         CompletableFuture<Void> repair = CompletableFuture.completedFuture(null);
@@ -92,6 +93,11 @@ class QuorumReadBarrierTest {
         @Override
         public long applied() {
             return applied;
+        }
+
+        @Override
+        public boolean hasBacklog() {
+            return backlog;
         }
 
         @Override
@@ -178,6 +184,21 @@ class QuorumReadBarrierTest {
         clock.pass(Duration.ofMillis(50));
         assertThat(tail.fetches).isOne();
         assertThat(asked).isNotDone();
+    }
+
+    @Test
+    void viewThatStandsStillIsNotRepairedWhileItHasABacklog() {
+        tail.holdsBack = true;
+        tail.backlog = true;
+        var unused = barrier(Duration.ZERO).boundedStale();
+        puts.acknowledge();
+
+        clock.pass(Duration.ofMillis(200));
+        assertThat(tail.fetches).isZero();
+
+        tail.backlog = false;
+        clock.pass(Duration.ofMillis(50));
+        assertThat(tail.fetches).isOne();
     }
 
     @Test
