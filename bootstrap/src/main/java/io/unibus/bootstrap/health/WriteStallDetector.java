@@ -4,9 +4,11 @@ import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.ServerMonitor;
 import io.unibus.bootstrap.SystemAccountMonitor;
 import io.unibus.bootstrap.TimeSource;
+import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,6 +33,7 @@ public final class WriteStallDetector implements AutoCloseable {
     private final ServerMonitor servers;
     private final IntSupplier clusterSize;
     private final Supplier<Duration> sinceConfirmed;
+    private final BooleanSupplier isBacklogged;
     private final LongSupplier usableBytes;
     private final Supplier<Duration> childAge;
     private final ChildControl child;
@@ -41,16 +44,21 @@ public final class WriteStallDetector implements AutoCloseable {
             new PeriodicTask("write-stall-detector", log, "the server's writes", this::check, () -> PERIOD_MILLIS);
     private Optional<String> health = Optional.empty();
     private long checks;
+    private long checkedAt;
+    /** The time in which confirmations may only have waited to be read. The policy's clock stands still during it. */
+    private long backloggedNanos;
 
     /**
      * Creates the detector. Call {@link #start} to begin.
      *
+     * @param control the connection on which the guard writes
      * @param configured the configured number of servers in the cluster, including this node's; used only until the
      *     servers report a number
      * @param usableBytes returns the free space on the disk of the server's store
      * @param childAge returns the time since the server was started; zero if it is not running
      */
     public WriteStallDetector(
+            ConnectionSource control,
             SystemAccountMonitor servers,
             int configured,
             ReplicaKeeper replicas,
@@ -62,6 +70,7 @@ public final class WriteStallDetector implements AutoCloseable {
                 servers,
                 () -> replicas.membership().sizeOr(configured),
                 guard::sinceConfirmed,
+                new ReceiveBacklog(control)::exists,
                 usableBytes,
                 childAge,
                 child,
@@ -72,6 +81,7 @@ public final class WriteStallDetector implements AutoCloseable {
             ServerMonitor servers,
             IntSupplier clusterSize,
             Supplier<Duration> sinceConfirmed,
+            BooleanSupplier isBacklogged,
             LongSupplier usableBytes,
             Supplier<Duration> childAge,
             ChildControl child,
@@ -79,11 +89,13 @@ public final class WriteStallDetector implements AutoCloseable {
         this.servers = servers;
         this.clusterSize = clusterSize;
         this.sinceConfirmed = sinceConfirmed;
+        this.isBacklogged = isBacklogged;
         this.usableBytes = usableBytes;
         this.childAge = childAge;
         this.child = child;
         this.timing = timing;
         this.policy = new StallRestartPolicy(timing.random());
+        this.checkedAt = timing.nanoTime().getAsLong();
     }
 
     public void start() {
@@ -99,9 +111,18 @@ public final class WriteStallDetector implements AutoCloseable {
         if (checks++ % CHECKS_PER_HEALTH_QUERY == 0) {
             health = servers.ownTrouble();
         }
+        Optional<String> unconfirmed = unconfirmed();
+        boolean unknown = unconfirmed.isPresent() && isBacklogged.getAsBoolean();
+        long now = timing.nanoTime().getAsLong();
+        long sinceLastCheck = now - checkedAt;
+        checkedAt = now;
+        if (unknown) {
+            backloggedNanos += sinceLastCheck;
+            return;
+        }
         StallRestartPolicy.Observation observation = new StallRestartPolicy.Observation(
-                unconfirmed(), health, peersConnected(), usableBytes.getAsLong(), childAge.get());
-        policy.decide(timing.nanoTime().getAsLong(), observation).ifPresent(verdict -> {
+                unconfirmed, health, peersConnected(), usableBytes.getAsLong(), childAge.get());
+        policy.decide(now - backloggedNanos, observation).ifPresent(verdict -> {
             if (verdict.restart()) {
                 restarts.incrementAndGet();
                 log.warn("starting nats-server again: {}", verdict.reason());

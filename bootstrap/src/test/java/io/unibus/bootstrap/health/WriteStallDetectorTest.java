@@ -16,6 +16,7 @@ class WriteStallDetectorTest {
     private final FakeTime time = new FakeTime();
     private final List<String> child = new ArrayList<>();
     private Duration quiet = Duration.ZERO;
+    private boolean backlogged;
     private long space = 1L << 40;
     private int size = 3;
 
@@ -23,6 +24,7 @@ class WriteStallDetectorTest {
             servers,
             () -> size,
             () -> quiet,
+            () -> backlogged,
             () -> space,
             () -> Duration.ofHours(1),
             new ChildControl() {
@@ -70,6 +72,27 @@ class WriteStallDetectorTest {
         servers.peers = Optional.of(Set.of());
         pass(120);
         assertThat(child).isEmpty();
+    }
+
+    @Test
+    void leavesAServerAloneWhoseAnswersThisNodeReadsLate() {
+        quiet = Duration.ofHours(1);
+        backlogged = true;
+        pass(120);
+        assertThat(child).isEmpty();
+        backlogged = false;
+        pass(45);
+        assertThat(child).hasSize(1);
+    }
+
+    @Test
+    void occasionalBacklogOnlyDelaysTheRestart() {
+        quiet = Duration.ofHours(1);
+        for (int second = 0; second < 50; second++) {
+            backlogged = second % 10 == 9;
+            pass(1);
+        }
+        assertThat(child).hasSize(1);
     }
 
     @Test

@@ -127,6 +127,7 @@ public final class ClusterKeeper implements AutoCloseable {
         this.listen = listen;
         this.peers = peers;
         this.writeStalls = new WriteStallDetector(
+                bus::controlConnection,
                 servers,
                 peers.contains(listen) ? peers.size() : peers.size() + 1,
                 replicas,
