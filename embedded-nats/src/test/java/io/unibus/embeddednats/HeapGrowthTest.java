@@ -41,13 +41,21 @@ class HeapGrowthTest {
     }
 
     @Test
-    void valueOfTheOperatorIsKept() {
-        Map<String, String> environment = new TreeMap<>(Map.of("GOGC", "50"));
+    void valuesOfTheOperatorAreKept() {
+        Map<String, String> operators = Map.of("GOGC", "50", "GOMEMLIMIT", "off");
+        Map<String, String> environment = new TreeMap<>(operators);
         HeapGrowth.WITH_SMALL_STORE.addTo(environment);
-        assertThat(environment).containsExactly(Map.entry("GOGC", "50"));
-        environment.clear();
+        assertThat(environment).isEqualTo(operators);
+    }
+
+    @Test
+    void heapGrowsFreelyOnlyUpToHalfOfTheHostsMemory() throws IOException {
+        String total = Files.readAllLines(Path.of("/proc/meminfo")).get(0).replaceAll("\\D", "");
+        Map<String, String> environment = new TreeMap<>();
         HeapGrowth.WITH_SMALL_STORE.addTo(environment);
-        assertThat(environment).containsExactly(Map.entry("GOGC", "400"));
+        assertThat(environment).containsEntry("GOGC", "400");
+        assertThat(Long.parseLong(environment.getOrDefault("GOMEMLIMIT", "0")))
+                .isBetween(Runtime.getRuntime().totalMemory() / 2, Long.parseLong(total) * 1024 / 2);
     }
 
     private void writeBlock(String name, long length) throws IOException {
