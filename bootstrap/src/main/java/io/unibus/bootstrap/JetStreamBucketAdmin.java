@@ -98,7 +98,14 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
 
     @Override
     public boolean confirm(Bucket bucket, Duration limit) {
-        return succeeds(connection -> keyValue(connection, bucket, limit).put(barrierKey, new byte[0]) > 0);
+        // Not through `KeyValue`, which would first ask for the stream's configuration.
+        JetStreamOptions options =
+                JetStreamOptions.builder().requestTimeout(limit).build();
+        return succeeds(connection -> connection
+                        .jetStream(options)
+                        .publish(bucket.subject(barrierKey), new byte[0])
+                        .getSeqno()
+                > 0);
     }
 
     @Override

@@ -14,12 +14,12 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
+import org.bouncycastle.crypto.params.HKDFParameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -120,30 +120,11 @@ public final class ClusterKey {
 
     /** Derives a secret for the purpose {@code label}: HKDF (RFC 5869) without salt. */
     byte[] deriveBytes(String label, int length) {
-        byte[] pseudoRandomKey = hmac(NO_SALT, key);
-        byte[] info = ("unibus " + label).getBytes(StandardCharsets.UTF_8);
-        ByteBuffer output = ByteBuffer.allocate(length);
-        byte[] block = new byte[0];
-        for (int number = 1; output.hasRemaining(); number++) {
-            byte[] input = ByteBuffer.allocate(block.length + info.length + 1)
-                    .put(block)
-                    .put(info)
-                    .put((byte) number)
-                    .array();
-            block = hmac(pseudoRandomKey, input);
-            output.put(block, 0, Math.min(block.length, output.remaining()));
-        }
-        return output.array();
-    }
-
-    private static byte[] hmac(byte[] key, byte[] message) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac.doFinal(message);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has HmacSHA256", e);
-        }
+        HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new SHA256Digest());
+        hkdf.init(new HKDFParameters(key, NO_SALT, ("unibus " + label).getBytes(StandardCharsets.UTF_8)));
+        byte[] secret = new byte[length];
+        hkdf.generateBytes(secret, 0, length);
+        return secret;
     }
 
     private static ClusterKey load(Path file) throws IOException {
