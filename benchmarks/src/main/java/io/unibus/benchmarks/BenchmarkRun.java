@@ -26,8 +26,17 @@ record BenchmarkRun(
 
     /** Measures in all rounds, and tells which round of what begins. */
     void eachRound(String what, Round round) throws Exception {
-        for (int number = 1; number <= options.rounds(); number++) {
-            say(what + ", round " + number + " of " + options.rounds());
+        eachOf(options.rounds(), what, round);
+    }
+
+    /** Measures what takes minutes a third as often, and at least once. */
+    void eachLongRound(String what, Round round) throws Exception {
+        eachOf(Math.max(1, options.rounds() / 3), what, round);
+    }
+
+    private void eachOf(int rounds, String what, Round round) throws Exception {
+        for (int number = 1; number <= rounds; number++) {
+            say(what + ", round " + number + " of " + rounds);
             round.measure(number);
         }
     }

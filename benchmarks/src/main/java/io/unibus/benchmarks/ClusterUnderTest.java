@@ -56,7 +56,12 @@ final class ClusterUnderTest implements RunningBus {
 
     @Override
     public Connection connectToBuckets() throws Exception {
-        return ControlLogin.connect(network + ".1:4222", directory.resolve("cluster.key"));
+        return connectToBuckets(1);
+    }
+
+    /** Returns a connection to the server of a node, 1 to 3, which the caller closes. */
+    Connection connectToBuckets(int node) throws Exception {
+        return ControlLogin.connect(network + "." + node + ":4222", directory.resolve("cluster.key"));
     }
 
     private void run(String command) throws IOException, InterruptedException {

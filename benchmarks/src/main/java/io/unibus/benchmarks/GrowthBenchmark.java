@@ -59,7 +59,7 @@ final class GrowthBenchmark {
             fill(directory, SyntheticControlPlane.ofMemberships(size));
             directories.put(size, directory);
         }
-        run.eachRound(store.text, round -> {
+        run.eachLongRound(store.text, round -> {
             Map<Figure, Double> smallest = new LinkedHashMap<>();
             for (Map.Entry<Integer, Path> each : directories.entrySet()) {
                 Map<Figure, Double> figures = measure(each.getValue());

@@ -42,7 +42,7 @@ final class MigrationBenchmark {
 
     static void run(BenchmarkRun run) throws Exception {
         MigrationBenchmark benchmark = new MigrationBenchmark(run);
-        run.eachRound(String.format(Locale.ROOT, "%,d records", benchmark.source.count()), round -> {
+        run.eachLongRound(String.format(Locale.ROOT, "%,d records", benchmark.source.count()), round -> {
             try (ScratchDirectory scratch =
                     ScratchDirectory.create(run.scratch().path())) {
                 benchmark.measure(scratch);

@@ -3,10 +3,9 @@ package io.unibus.benchmarks;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.KeyValueManagement;
-import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.StorageType;
+import io.nats.client.api.StreamConfiguration;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
@@ -17,8 +16,6 @@ import java.util.concurrent.atomic.AtomicLong;
 final class RawPut {
     private static final int BYTES = 256;
     private static final int REPLICAS = 3;
-    private static final int ATTEMPTS = 30;
-    private static final long PAUSE_MILLIS = 200;
     private static final long LIMIT_SECONDS = 30;
 
     private final JetStream stream;
@@ -30,36 +27,18 @@ final class RawPut {
         this.bucket = bucket;
     }
 
-    /**
-     * Creates the bucket. Its leader is on the same server as that of another bucket, since the distance to the leader
-     * changes the time of a put.
-     *
-     * @param beside the other bucket
-     */
-    static RawPut create(Connection connection, String beside)
-            throws IOException, JetStreamApiException, InterruptedException {
-        KeyValueManagement buckets = connection.keyValueManagement();
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            String name = "raw-" + attempt;
-            buckets.create(KeyValueConfiguration.builder(name)
-                    .storageType(StorageType.File)
-                    .maxHistoryPerKey(1)
-                    .replicas(REPLICAS)
-                    .build());
-            Thread.sleep(PAUSE_MILLIS);
-            String leader = leader(connection, name);
-            if (!leader.isEmpty() && leader.equals(leader(connection, beside))) {
-                return new RawPut(connection.jetStream(), name);
-            }
-            buckets.delete(name);
-        }
-        throw new IOException("none of " + ATTEMPTS + " buckets was led by the server that leads " + beside);
+    /** Creates the bucket, led by the server that leads the rooms. */
+    static RawPut create(Connection connection) throws IOException, JetStreamApiException, InterruptedException {
+        return new RawPut(connection.jetStream(), ColocatedBucket.create(connection, "raw", RawPut::configuration));
     }
 
-    private static String leader(Connection connection, String bucket) throws IOException, JetStreamApiException {
-        ClusterInfo cluster =
-                connection.jetStreamManagement().getStreamInfo("KV_" + bucket).getClusterInfo();
-        return cluster == null || cluster.getLeader() == null ? "" : cluster.getLeader();
+    private static StreamConfiguration configuration(String bucket) {
+        return KeyValueConfiguration.builder(bucket)
+                .storageType(StorageType.File)
+                .maxHistoryPerKey(1)
+                .replicas(REPLICAS)
+                .build()
+                .getBackingConfig();
     }
 
     /** Writes a new key, and returns when a quorum has stored it. */

@@ -62,6 +62,16 @@ final class RoomChanges {
         }
     }
 
+    /** Measures a {@link WriteFloor} with the batches of the changes. That of a rekey's keys has one entry more. */
+    void measureFloor() throws Exception {
+        measure("POST /rooms, unencrypted", number -> new Request("/2", "{}", 201));
+        measure("POST /rooms/ID/members, unencrypted", number -> new Request("/1", "{}", 201));
+        for (int size : REKEY_SIZES) {
+            Request rekey = new Request("/" + (size + 1) + "/2", "{}", 201);
+            measure("POST /rooms/ID/rekey, " + size + " members", baselines.apply(size), number -> rekey);
+        }
+    }
+
     private void measureInvitations() throws Exception {
         List<RoomId> rooms = IntStream.range(0, roomsOfInvitations())
                 .mapToObj(room -> new RoomId("invited-" + room))

@@ -1,10 +1,11 @@
 package io.unibus.benchmarks;
 
 import io.nats.client.Connection;
-import io.unibus.store.records.Bucket;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -15,6 +16,7 @@ import java.util.function.IntFunction;
 final class WriteBenchmark {
     private static final String CREATION = "{\"policy\":{\"encrypted\":false}}";
     private static final String CALLER = SampleRooms.endpoint(0).nkey();
+    private static final int NODES = 3;
     private static final int WARM_UP_CONNECTIONS = 16;
     private static final int SETTLING_LOAD_SECONDS = 5;
 
@@ -42,14 +44,32 @@ final class WriteBenchmark {
     private void measureCluster() throws Exception {
         try (ClusterUnderTest cluster =
                 ClusterUnderTest.start(run.root(), run.scratch().child("cluster"))) {
-            Connection connection = cluster.connectToBuckets();
+            List<Connection> connections = new ArrayList<>();
             try {
-                RawPut put = RawPut.create(connection, Bucket.ROOMS.bucketName());
-                measure("three nodes", cluster.url(), put::baseline, 3);
-                measureSettling(connection, cluster.url());
+                for (int node = 1; node <= NODES; node++) {
+                    connections.add(cluster.connectToBuckets(node));
+                }
+                RawPut put = RawPut.create(connections.get(0));
+                measureFloor(connections, put);
+                measure("three nodes", cluster.url(), put::baseline, NODES);
+                measureSettling(connections.get(0), cluster.url());
             } finally {
-                UninterruptedStep.run(connection::close);
+                for (Connection connection : connections) {
+                    UninterruptedStep.run(connection::close);
+                }
             }
+        }
+    }
+
+    private void measureFloor(List<Connection> connections, RawPut put) throws Exception {
+        String name = "three nodes, floor";
+        run.say(name);
+        try (WriteFloor floor = WriteFloor.start(connections);
+                HttpCaller caller = new HttpCaller(floor.url(), CALLER)) {
+            load.warmUp(
+                    new HttpLoad.Request("POST", floor.url().resolve("/2"), CALLER, CREATION),
+                    run.options().warmUp());
+            new RoomChanges(run, name, caller, put::baseline).measureFloor();
         }
     }
 

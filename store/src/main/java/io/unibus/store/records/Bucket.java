@@ -36,13 +36,18 @@ public enum Bucket implements KvBucket {
      * of the client library does not know that setting, and switches it off when it updates a bucket.
      */
     public StreamConfiguration configuration(int replicas) {
-        KeyValueConfiguration bucket = KeyValueConfiguration.builder(bucketName)
+        return configuration(this, replicas);
+    }
+
+    /** Returns the same configuration for a bucket of another name. */
+    public static StreamConfiguration configuration(KvBucket named, int replicas) {
+        KeyValueConfiguration bucket = KeyValueConfiguration.builder(named.bucketName())
                 .storageType(StorageType.File)
                 .maxHistoryPerKey(1)
                 .replicas(replicas)
                 .republish(Republish.builder()
-                        .source(subject(">"))
-                        .destination(republishSubject(">"))
+                        .source(named.subject(">"))
+                        .destination(named.republishSubject(">"))
                         .build())
                 .build();
         return StreamConfiguration.builder(bucket.getBackingConfig())
