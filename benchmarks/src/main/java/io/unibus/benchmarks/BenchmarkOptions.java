@@ -66,6 +66,11 @@ record BenchmarkOptions(
                 chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, isJson);
     }
 
+    /** Returns the duration of a load on etcd, half that of the others: no goal is close to its figures. */
+    int etcdSeconds() {
+        return Math.max(1, seconds / 2);
+    }
+
     private static int number(List<String> arguments, int index) {
         String option = arguments.get(index - 1);
         String value = index < arguments.size() ? arguments.get(index) : "nothing";

@@ -12,7 +12,8 @@ import java.util.concurrent.FutureTask;
  * of one key of etcd.
  */
 final class ReadBenchmark {
-    private static final List<Integer> MEMBERS = List.of(3, 300);
+    private static final int SMALL_ROOM = 3;
+    private static final int LARGE_ROOM = 300;
     private static final int READERS_BESIDE_WRITER = 16;
     private static final String CALLER = SampleRooms.endpoint(0).nkey();
 
@@ -40,9 +41,8 @@ final class ReadBenchmark {
     private void measure(String name, URI node, int members) throws Exception {
         Optional<RawEtcd> etcd = RawEtcd.start(members, run.scratch().child("etcd-" + members));
         try (RawHttp undertow = RawHttp.start(run.scratch().path().resolve("undertow.log"))) {
-            for (int size : MEMBERS) {
-                createRoom(node, size);
-            }
+            createRoom(node, SMALL_ROOM);
+            createRoom(node, LARGE_ROOM);
             if (etcd.isPresent()) {
                 etcd.get().writeReadKey();
             }
@@ -54,40 +54,40 @@ final class ReadBenchmark {
 
     private void measure(String name, URI node, RawHttp undertow, Optional<RawEtcd> etcd) throws Exception {
         run.say(name + ": warms up");
-        for (int size : MEMBERS) {
-            load.warmUp(room(node, size), run.options().seconds());
-            load.warmUp(
-                    HttpLoad.Request.get(undertow.url(length(node, size)), CALLER),
-                    run.options().seconds());
+        HttpLoad.Request bare = HttpLoad.Request.get(undertow.url(length(node, LARGE_ROOM)), CALLER);
+        for (HttpLoad.Request request : List.of(room(node, SMALL_ROOM), bare, room(node, LARGE_ROOM), bare)) {
+            load.warmUp(request, run.options().seconds());
         }
         run.eachRound(name, round -> {
             for (int connections : run.options().connections()) {
-                for (int size : MEMBERS) {
-                    String what = name + ", room of " + size + ", " + connections + " at once";
-                    double reads = perSecond(room(node, size), connections);
-                    run.report()
-                            .compare(
-                                    what,
-                                    MeasureUnit.PER_SECOND,
-                                    reads,
-                                    "bare Undertow",
-                                    perSecond(
-                                            HttpLoad.Request.get(undertow.url(length(node, size)), CALLER),
-                                            connections));
-                    if (size == MEMBERS.get(0)) {
-                        compare(what, reads, "etcd, linearizable", etcd, false, connections);
-                        compare(what, reads, "etcd, serializable", etcd, true, connections);
-                    }
-                }
+                measureReads(name, node, bare, etcd, connections);
             }
         });
         run.eachRound(name + ", beside a writer", round -> measureBesideWriter(name, node));
     }
 
+    /** Measures Undertow once, between the two rooms: their answers differ only in the length of the id. */
+    private void measureReads(String name, URI node, HttpLoad.Request bare, Optional<RawEtcd> etcd, int connections)
+            throws Exception {
+        double large = perSecond(room(node, LARGE_ROOM), connections);
+        double undertow = perSecond(bare, connections);
+        double small = perSecond(room(node, SMALL_ROOM), connections);
+        String what = label(name, SMALL_ROOM, connections);
+        run.report().compare(what, MeasureUnit.PER_SECOND, small, "bare Undertow", undertow);
+        compare(what, small, "etcd, linearizable", etcd, false, connections);
+        compare(what, small, "etcd, serializable", etcd, true, connections);
+        run.report()
+                .compare(
+                        label(name, LARGE_ROOM, connections), MeasureUnit.PER_SECOND, large, "bare Undertow", undertow);
+    }
+
+    private static String label(String name, int size, int connections) {
+        return name + ", room of " + size + ", " + connections + " at once";
+    }
+
     /** Measures reads of the largest room while one client creates other rooms, each as soon as it has the last answer. */
     private void measureBesideWriter(String name, URI node) throws Exception {
-        int size = MEMBERS.get(MEMBERS.size() - 1);
-        HttpLoad.Request read = room(node, size);
+        HttpLoad.Request read = room(node, LARGE_ROOM);
         double alone = perSecond(read, READERS_BESIDE_WRITER);
         FutureTask<Double> writes = new FutureTask<>(() ->
                 writer.perSecond(WriteBenchmark.creation(node), 1, run.options().seconds()));
@@ -96,7 +96,7 @@ final class ReadBenchmark {
         var unused = writes.get();
         run.report()
                 .compare(
-                        name + ", room of " + size + ", " + READERS_BESIDE_WRITER + " at once, beside a writer",
+                        label(name, LARGE_ROOM, READERS_BESIDE_WRITER) + ", beside a writer",
                         MeasureUnit.PER_SECOND,
                         beside,
                         "without the writer",
@@ -112,7 +112,12 @@ final class ReadBenchmark {
                         MeasureUnit.PER_SECOND,
                         reads,
                         baseline,
-                        RawEtcd.measure(etcd, each -> perSecond(each.read(isSerializable), connections)));
+                        RawEtcd.measure(
+                                etcd,
+                                each -> load.perSecond(
+                                        each.read(isSerializable),
+                                        connections,
+                                        run.options().etcdSeconds())));
     }
 
     private double perSecond(HttpLoad.Request request, int connections) throws IOException, InterruptedException {

@@ -21,6 +21,8 @@ final class RoomChanges {
     private static final Identity OWNER = SampleRooms.identity(0);
     /** The number of changes that are measured of each kind in a round, for each second of a load. */
     private static final int CHANGES_PER_SECOND = 50;
+    /** Rekeys of more members than this take long, so only a fifth as many are measured. */
+    private static final int SMALL_REKEY = 3;
     /** The number of endpoints that are invited into one room, limited so that rooms stay small. */
     private static final int INVITATIONS_PER_ROOM = 10;
 
@@ -68,7 +70,7 @@ final class RoomChanges {
         measure("POST /rooms/ID/members, unencrypted", number -> new Request("/1", "{}", 201));
         for (int size : REKEY_SIZES) {
             Request rekey = new Request("/" + (size + 1) + "/2", "{}", 201);
-            measure("POST /rooms/ID/rekey, " + size + " members", baselines.apply(size), number -> rekey);
+            measureRekeys(size, number -> rekey);
         }
     }
 
@@ -98,7 +100,7 @@ final class RoomChanges {
     }
 
     private int roomsOfInvitations() {
-        return (total() + INVITATIONS_PER_ROOM - 1) / INVITATIONS_PER_ROOM;
+        return (total(changes) + INVITATIONS_PER_ROOM - 1) / INVITATIONS_PER_ROOM;
     }
 
     private void measureRekeys(int size) throws Exception {
@@ -107,7 +109,12 @@ final class RoomChanges {
         for (int number = 1; number < size; number++) {
             send(invitation(room.id(), room.invitation(SampleRooms.endpoint(number))));
         }
-        measure("POST /rooms/ID/rekey, " + size + " members", baselines.apply(size), number -> rekey(room));
+        measureRekeys(size, number -> rekey(room));
+    }
+
+    private void measureRekeys(int size, IntFunction<Request> requests) throws Exception {
+        int perRound = size > SMALL_REKEY ? changes / 5 : changes;
+        measure("POST /rooms/ID/rekey, " + size + " members", baselines.apply(size), perRound, requests);
     }
 
     private SignedRoom newRoom() {
@@ -115,19 +122,19 @@ final class RoomChanges {
     }
 
     private void measure(String what, IntFunction<Request> requests) throws Exception {
-        measure(what, baselines.apply(0), requests);
+        measure(what, baselines.apply(0), changes, requests);
     }
 
     /** Measures some changes in each round, after as many to warm up. */
-    private void measure(String what, Baseline baseline, IntFunction<Request> requests) throws Exception {
+    private void measure(String what, Baseline baseline, int perRound, IntFunction<Request> requests) throws Exception {
         OperationTimes writes = new OperationTimes();
         OperationTimes sent = new OperationTimes();
-        for (int number = 0; number < total(); number++) {
+        for (int number = 0; number < total(perRound); number++) {
             Request request = requests.apply(number);
             writes.time(baseline.write());
             sent.time(() -> send(request));
-            if ((number + 1) % changes == 0) {
-                if (number >= changes) {
+            if ((number + 1) % perRound == 0) {
+                if (number >= perRound) {
                     run.report()
                             .compare(name + ", " + what, MeasureUnit.MILLIS, sent.p50(), baseline.name(), writes.p50());
                 }
@@ -137,8 +144,8 @@ final class RoomChanges {
         }
     }
 
-    private int total() {
-        return changes * (1 + run.options().rounds());
+    private int total(int perRound) {
+        return perRound * (1 + run.options().rounds());
     }
 
     private void send(Request request) throws IOException {

@@ -110,7 +110,10 @@ final class WriteBenchmark {
                         MeasureUnit.PER_SECOND,
                         created,
                         "etcd, put",
-                        RawEtcd.measure(etcd, each -> load.perSecond(each.put(), connections, seconds)));
+                        RawEtcd.measure(
+                                etcd,
+                                each -> load.perSecond(
+                                        each.put(), connections, run.options().etcdSeconds())));
     }
 
     /** Returns the request that creates a room without encryption. */
