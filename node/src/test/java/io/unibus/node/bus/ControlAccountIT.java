@@ -9,9 +9,6 @@ import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -19,6 +16,8 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ControlAccountIT {
     private static final String PASSWORD = "of no worth";
+
+    private static final Pattern READY =
+            Pattern.compile("client connections on 127\\.0\\.0\\.1:(\\d+).*Server is ready", Pattern.DOTALL);
 
     @TempDir
     @SuppressWarnings("NullAway.Init")
@@ -47,9 +49,6 @@ class ControlAccountIT {
         clusterKey = directory.resolve("cluster.key");
         login = BusKeys.user(ClusterKey.loadOrCreate(clusterKey, new SecureRandom()), NodeBus.CONTROL)
                 .publicKey();
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
     }
 
     @AfterEach
@@ -107,17 +106,17 @@ class ControlAccountIT {
 
     private void assertRefused(String reason, Optional<Path> ca) {
         assertThatThrownBy(() -> logIn(ca).close())
+                .hasMessageContaining(reason)
                 .isInstanceOfSatisfying(
                         FatalException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.CONFIGURATION))
-                .hasMessageContaining(reason)
                 .hasMessageNotContaining("Exception");
     }
 
-    /** Waits until the server listens. */
+    /** Starts a server on a port of its choice, and waits until it is ready. */
     private void serve(String tls) throws IOException, InterruptedException {
         Path configuration = Files.writeString(
                 directory.resolve("server.conf"),
-                "listen: 127.0.0.1:" + port + "\n" + tls + "authorization { users [ { nkey: " + login + " } ] }\n");
+                "listen: \"127.0.0.1:-1\"\n" + tls + "authorization { users [ { nkey: " + login + " } ] }\n");
         Process started = new ProcessBuilder(
                         NatsBinary.bundled()
                                 .installInto(directory.resolve("bin"))
@@ -129,7 +128,7 @@ class ControlAccountIT {
                 .redirectOutput(directory.resolve("server.log").toFile())
                 .start();
         server = started;
-        while (!listens()) {
+        while (!readPortIfReady()) {
             assertThat(started.isAlive())
                     .as(directory.resolve("server.log").toString())
                     .isTrue();
@@ -137,12 +136,11 @@ class ControlAccountIT {
         }
     }
 
-    private boolean listens() {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return socket.isConnected();
-        } catch (IOException notYet) {
-            return false;
-        }
+    private boolean readPortIfReady() throws IOException {
+        Matcher ready = READY.matcher(Files.readString(directory.resolve("server.log")));
+        boolean found = ready.find();
+        port = found ? Integer.parseInt(ready.group(1)) : 0;
+        return found;
     }
 
     /** Creates the self-signed certificate NAME.pem, and returns the server configuration that uses it. */
