@@ -30,7 +30,7 @@ public final class Main {
     public static void main(String[] args) {
         JavaCrypto.prefer();
         if (args.length > 0 && args[0].equals("node")) {
-            Preloader.start();
+            LibraryPreloader.start();
         }
         PathEncoding.problem(args).ifPresent(problem -> {
             System.err.println("unibus: " + problem);

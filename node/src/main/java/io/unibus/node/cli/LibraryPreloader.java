@@ -10,12 +10,12 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
  *
  * <p>It must not touch a class that logs. SLF4J would give the main thread a substitute while it is being initialized.
  */
-final class Preloader {
-    private Preloader() {}
+final class LibraryPreloader {
+    private LibraryPreloader() {}
 
     /** Starts a thread, which ends by itself after a fraction of a second. */
     static void start() {
-        Thread thread = new Thread(Preloader::load, "preloader");
+        Thread thread = new Thread(LibraryPreloader::load, "preloader");
         thread.setDaemon(true);
         thread.start();
     }
