@@ -1063,7 +1063,7 @@ components:
       properties:
         room_id:
           $ref: "#/components/schemas/RoomId"
-          description: Chosen by the creator, so that a key can be sealed for the room in advance; when absent, the id in `link`, or one that the node chooses.
+          description: Chosen by the creator, so that a key can be sealed for the room in advance; when absent, the id in `link`, or a ULID in lower case that the node generates.
         subject:
           $ref: "#/components/schemas/Subject"
           description: "`room.` and the room id when absent."

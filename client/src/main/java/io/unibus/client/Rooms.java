@@ -14,6 +14,7 @@ import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.MemberName;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -102,7 +103,7 @@ public final class Rooms {
         if (policy.encrypted()) {
             return changes.create(subject, policy, ownName);
         }
-        RoomId room = RoomId.random(random);
+        RoomId room = RoomId.generate(Instant.now(), random);
         CreateRoomRequest request = new CreateRoomRequest(Optional.of(room), subject, policy, Map.of());
         return new OutcomeResolver<>(
                         Set.of(), () -> client.createRoom(request), () -> NotFoundAsEmpty.of(() -> client.room(room)))

@@ -1,6 +1,7 @@
 package io.unibus.protocol;
 
 import java.security.SecureRandom;
+import java.time.Instant;
 
 /** The permanent name of a room: 1 to 64 characters of {@code A-Z a-z 0-9 _ -}. Case matters. */
 public record RoomId(String value) implements Comparable<RoomId> {
@@ -8,7 +9,9 @@ public record RoomId(String value) implements Comparable<RoomId> {
     public static final String DIGITS = "0123456789abcdefghjkmnpqrstvwxyz";
 
     private static final int MAX_LENGTH = 64;
-    private static final int RANDOM_LENGTH = 26;
+    private static final int BITS_OF_DIGIT = 5;
+    private static final int TIME_DIGITS = 10;
+    private static final int RANDOM_DIGITS = 16;
 
     /** @throws MalformedException when it has another form */
     public RoomId {
@@ -17,20 +20,32 @@ public record RoomId(String value) implements Comparable<RoomId> {
         }
     }
 
-    /** Returns a new id of 130 random bits. */
-    public static RoomId random(SecureRandom random) {
-        byte[] bytes = new byte[RANDOM_LENGTH];
+    /**
+     * Returns a new id: a <a href="https://github.com/ulid/spec">ULID</a> in lower case, which consists of a time in milliseconds and 80
+     * random bits. Later ids sort after earlier ones, so that new rooms share pages in the indexes of a store.
+     */
+    public static RoomId generate(Instant now, SecureRandom random) {
+        StringBuilder id = new StringBuilder(TIME_DIGITS + RANDOM_DIGITS);
+        long millis = now.toEpochMilli();
+        for (int place = TIME_DIGITS - 1; place >= 0; place--) {
+            id.append(lowestDigit(millis >> (place * BITS_OF_DIGIT)));
+        }
+        byte[] bytes = new byte[RANDOM_DIGITS];
         random.nextBytes(bytes);
-        StringBuilder id = new StringBuilder(RANDOM_LENGTH);
         for (byte next : bytes) {
-            id.append(DIGITS.charAt(Byte.toUnsignedInt(next) % DIGITS.length()));
+            id.append(lowestDigit(next));
         }
         return new RoomId(id.toString());
     }
 
-    /** Returns whether this looks like an id that {@link #random} has made. */
+    private static char lowestDigit(long number) {
+        return DIGITS.charAt(Math.floorMod(number, DIGITS.length()));
+    }
+
+    /** Returns whether this looks like an id that {@link #generate} has made. */
     public boolean isGenerated() {
-        return value.length() == RANDOM_LENGTH && value.chars().allMatch(digit -> DIGITS.indexOf(digit) >= 0);
+        return value.length() == TIME_DIGITS + RANDOM_DIGITS
+                && value.chars().allMatch(digit -> DIGITS.indexOf(digit) >= 0);
     }
 
     @Override

@@ -211,11 +211,20 @@ final class WireRecordsTest {
     }
 
     @Test
-    void randomRoomIdsDiffer() {
+    void roomIdsOfTheSameMillisecondDiffer() {
         SecureRandom random = new SecureRandom();
-        assertThat(Stream.generate(() -> RoomId.random(random)).limit(100))
+        assertThat(Stream.generate(() -> RoomId.generate(Instant.EPOCH, random)).limit(100))
                 .doesNotHaveDuplicates()
-                .allMatch(id -> id.value().length() == 26);
+                .allMatch(RoomId::isGenerated);
+    }
+
+    @Test
+    void generatedRoomIdsAreUlidsInTheOrderOfTheirTimes() {
+        SecureRandom random = new SecureRandom();
+        Instant time = Instant.ofEpochMilli(1_469_918_176_385L);
+        assertThat(RoomId.generate(time, random).value()).matches("01aryz6s41[0-9a-hjkmnp-tv-z]{16}");
+        assertThat(Stream.iterate(time, last -> last.plusMillis(1)).limit(2_000).map(at -> RoomId.generate(at, random)))
+                .isSorted();
     }
 
     @Test

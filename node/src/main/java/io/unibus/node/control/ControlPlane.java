@@ -195,7 +195,9 @@ public final class ControlPlane {
     }
 
     private RoomId roomIdOf(CreateRoomRequest request) {
-        return request.link().map(link -> RoomLink.parse(link).content().room()).orElseGet(() -> RoomId.random(random));
+        return request.link()
+                .map(link -> RoomLink.parse(link).content().room())
+                .orElseGet(() -> RoomId.generate(now(), random));
     }
 
     /**
