@@ -53,6 +53,11 @@ public final class ChangeListeners {
         return listeners.isEmpty();
     }
 
+    /** Returns whether any listener would be told of a change with this revision. */
+    public synchronized boolean isWanted(long revision) {
+        return listeners.stream().anyMatch(position -> revision > position.after);
+    }
+
     /** Reports new changes to all listeners, in the order of their revisions. */
     public synchronized void report(List<StoreChange> changes) {
         listeners.forEach(position -> report(position, changes));

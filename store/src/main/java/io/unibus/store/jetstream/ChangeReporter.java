@@ -100,7 +100,7 @@ final class ChangeReporter<K extends Comparable<K>, S> {
             K key, long revision, @Nullable S before, @Nullable S after, boolean unsure) {
         S kept = lastKnown.remove(key);
         S known = before == null ? kept : before;
-        if (listeners.isEmpty()) {
+        if (!listeners.isWanted(revision)) {
             return List.of();
         }
         boolean first = known == null && (unsure || !wasComplete);

@@ -16,7 +16,7 @@ import io.unibus.store.records.MembershipRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,6 +30,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,19 +168,19 @@ final class MembershipProjector {
      */
     private List<ProjectedEntry> writeOnce(
             List<ProjectedEntry> entries, boolean always, boolean together, AtomicInteger written) {
-        Map<Bucket, Map<String, BucketEntry>> found = find(entries);
+        Map<ProjectedEntry, BucketEntry> found = find(entries);
+        if (!always && entries.stream().allMatch(entry -> isCorrect(found.get(entry), view.member(entry.key())))) {
+            return List.of(); // a stale view does no harm: what it applies later is checked by the next repair
+        }
         buckets.confirmNow(Set.of(Bucket.ROOMS), buckets.deadline());
         Map<ProjectedEntry, Optional<Member>> decided = new LinkedHashMap<>();
         Map<ProjectedEntry, BatchPut> puts = new LinkedHashMap<>();
         for (ProjectedEntry projected : entries) {
-            Optional<BucketEntry> entry = Optional.ofNullable(
-                    found.getOrDefault(projected.bucket(), Map.of()).get(projected.name()));
+            BucketEntry entry = found.get(projected);
             Optional<Member> member = view.member(projected.key());
             if (always || !isCorrect(entry, member)) {
                 decided.put(projected, member);
-                puts.put(
-                        projected,
-                        put(projected, member, entry.map(BucketEntry::revision).orElse(0L)));
+                puts.put(projected, put(projected, member, entry == null ? 0 : entry.revision()));
             }
         }
         List<ProjectedEntry> again = new ArrayList<>();
@@ -201,17 +202,23 @@ final class MembershipProjector {
         return again;
     }
 
-    private Map<Bucket, Map<String, BucketEntry>> find(List<ProjectedEntry> entries) {
-        Map<Bucket, List<String>> names = new EnumMap<>(Bucket.class);
-        entries.forEach(entry -> names.computeIfAbsent(entry.bucket(), first -> new ArrayList<>())
-                .add(entry.name()));
-        Map<Bucket, Map<String, BucketEntry>> found = new EnumMap<>(Bucket.class);
-        names.forEach((bucket, of) -> found.put(bucket, buckets.reader().readReplica(bucket, of)));
+    /** Reads entries from any replica. Those that were never written are left out. */
+    private Map<ProjectedEntry, BucketEntry> find(List<ProjectedEntry> entries) {
+        Map<ProjectedEntry, BucketEntry> found = new HashMap<>();
+        for (Bucket bucket : PROJECTIONS) {
+            Map<String, ProjectedEntry> byName = new LinkedHashMap<>();
+            entries.stream()
+                    .filter(entry -> entry.bucket() == bucket)
+                    .forEach(entry -> byName.put(entry.name(), entry));
+            buckets.reader()
+                    .readReplica(bucket, byName.keySet())
+                    .forEach((name, entry) -> found.put(byName.get(name), entry));
+        }
         return found;
     }
 
-    private static boolean isCorrect(Optional<BucketEntry> entry, Optional<Member> member) {
-        Optional<BucketEntry> present = entry.filter(it -> !it.deleted());
+    private static boolean isCorrect(@Nullable BucketEntry entry, Optional<Member> member) {
+        Optional<BucketEntry> present = Optional.ofNullable(entry).filter(it -> !it.deleted());
         return present.isPresent() == member.isPresent()
                 && present.map(it -> Arrays.equals(it.value(), MembershipRecord.toJson(member.orElseThrow())))
                         .orElse(true);
@@ -310,7 +317,7 @@ final class MembershipProjector {
                         ? BucketKeys.parseMember(entry.key())
                         : BucketKeys.parseRoomByMember(entry.key());
                 expected.markSeen(key);
-                if (!isCorrect(Optional.of(entry), view.member(key))) {
+                if (!isCorrect(entry, view.member(key))) {
                     onWrong.accept(key);
                 }
             } catch (MalformedException e) {

@@ -46,6 +46,9 @@ final class RoomView implements EntryListener {
     private static final int MAX_CHANGED = 50_000;
 
     private final TreeMap<RoomId, PackedRoom> rooms = new TreeMap<>();
+    /** The rooms that keep a history. */
+    private final TreeMap<RoomId, PackedRoom> withHistory = new TreeMap<>();
+
     private final Map<RoomId, Long> removed = new HashMap<>();
     /** The tombstones of deleted rooms whose other entries may not be removed yet. */
     private final Map<RoomId, Revisioned<RoomTombstone>> uncleared = new HashMap<>();
@@ -216,10 +219,7 @@ final class RoomView implements EntryListener {
     /** Returns the rooms that keep a history, ordered by room id. */
     synchronized List<Room> withHistory() {
         undecodable.requireAllDecodable();
-        return rooms.values().stream()
-                .filter(room -> room.policy().history().isPresent())
-                .map(room -> room.state().room())
-                .toList();
+        return withHistory.values().stream().map(room -> room.state().room()).toList();
     }
 
     /** Adds memberships that {@link #takeChanged} returned to the changed ones again. */
@@ -308,6 +308,7 @@ final class RoomView implements EntryListener {
     private List<StoreChange> putRoom(RoomId key, BucketEntry entry, boolean wasUnreadable, AccessChanges changes) {
         PackedRoom before = rooms.remove(key);
         RoomId id = before == null ? key : before.id(); // the instance that the indexes share
+        withHistory.remove(id);
         removed.remove(id);
         uncleared.remove(id);
         cleared.remove(id);
@@ -344,6 +345,9 @@ final class RoomView implements EntryListener {
         }
         PackedRoom room = PackedRoom.of(id, record, memberships::intern);
         rooms.put(id, room);
+        if (room.policy().history().isPresent()) {
+            withHistory.put(id, room);
+        }
         shareSubject(room);
         notifyObserver(record.lastChange(), record.revision());
         return room;
@@ -407,6 +411,7 @@ final class RoomView implements EntryListener {
     private synchronized List<StoreChange> reset() {
         reporter.clear(rooms.values().stream(), PackedRoom::id);
         rooms.clear();
+        withHistory.clear();
         removed.clear();
         uncleared.clear();
         cleared.clear();

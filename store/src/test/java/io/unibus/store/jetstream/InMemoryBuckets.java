@@ -88,6 +88,11 @@ public final class InMemoryBuckets {
         return new Client();
     }
 
+    /** Returns the number of writes to a bucket, those of read barriers included. */
+    long writes(KvBucket bucket) {
+        return stream(bucket).last();
+    }
+
     private Stream stream(KvBucket bucket) {
         return streams.getOrDefault(bucket, new Stream());
     }

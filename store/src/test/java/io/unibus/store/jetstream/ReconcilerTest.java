@@ -5,6 +5,7 @@ import static io.unibus.store.StoreFixtures.done;
 import static io.unibus.store.StoreFixtures.encryptedRoom;
 import static io.unibus.store.StoreFixtures.endpoint;
 import static io.unibus.store.StoreFixtures.invitation;
+import static io.unibus.store.StoreFixtures.openRoom;
 import static io.unibus.store.StoreFixtures.rekey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +75,22 @@ final class ReconcilerTest {
         state = dying.commit(rekey(state, "a", List.of(BOB), NOW)).orElseThrow();
         store.reconciler().run();
         Projections.assertRight(buckets, List.of(state), "after leaving");
+    }
+
+    @Test
+    void checkingCorrectProjectionsWritesNothing() {
+        store.reconciler().run();
+        long idle = writesOfARepair();
+        for (int number = 0; number < 200; number++) {
+            done(store.createRoom(openRoom(new RoomId("room-" + number), ALICE)));
+        }
+        assertThat(writesOfARepair()).isEqualTo(idle);
+    }
+
+    private long writesOfARepair() {
+        long before = Stream.of(Bucket.values()).mapToLong(buckets::writes).sum();
+        store.reconciler().run();
+        return Stream.of(Bucket.values()).mapToLong(buckets::writes).sum() - before;
     }
 
     @Test

@@ -1,18 +1,26 @@
 package io.unibus.store.jetstream;
 
+import static io.unibus.store.StoreFixtures.ENCRYPTED;
 import static io.unibus.store.StoreFixtures.encryptedRoom;
 import static io.unibus.store.StoreFixtures.endpoint;
+import static io.unibus.store.StoreFixtures.newRoom;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.Subject;
+import io.unibus.store.NewRoom;
 import io.unibus.store.PageRequest;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.BucketEntry;
 import io.unibus.store.records.BucketKeys;
 import io.unibus.store.records.RoomRecord;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +63,20 @@ final class RoomViewTest {
                 .extracting(MemberRoom::roomId)
                 .containsExactly(TWO);
         assertThat(view.takeChanged()).as("all is new").isEmpty();
+    }
+
+    @Test
+    void roomHasAHistoryOnlyWhileItsRecordSaysSo() {
+        applyWithHistory(1, TWO);
+        applyWithHistory(2, ONE);
+        assertThat(view.withHistory()).extracting(Room::roomId).containsExactly(ONE, TWO);
+        apply(3, ONE);
+        assertThat(view.withHistory()).extracting(Room::roomId).containsExactly(TWO);
+        remove(4, TWO);
+        assertThat(view.withHistory()).isEmpty();
+        applyWithHistory(5, ONE);
+        view.clear();
+        assertThat(view.withHistory()).isEmpty();
     }
 
     @Test
@@ -121,9 +143,17 @@ final class RoomViewTest {
     }
 
     private void apply(long revision, RoomId room) {
-        byte[] record = RoomRecord.created(encryptedRoom(room, ALICE), "change-" + revision, "set")
-                .toVerifiedJson();
-        view.apply(new BucketEntry(BucketKeys.room(room), record, revision, false, Instant.EPOCH));
+        apply(revision, encryptedRoom(room, ALICE));
+    }
+
+    private void applyWithHistory(long revision, RoomId room) {
+        RoomPolicy policy = ENCRYPTED.withHistory(new HistoryPolicy(Duration.ofHours(1), 1L << 26));
+        apply(revision, newRoom(room, Subject.defaultFor(room), policy, ALICE, Instant.EPOCH));
+    }
+
+    private void apply(long revision, NewRoom room) {
+        byte[] record = RoomRecord.created(room, "change-" + revision, "set").toVerifiedJson();
+        view.apply(new BucketEntry(BucketKeys.room(room.room().roomId()), record, revision, false, Instant.EPOCH));
     }
 
     private void remove(long revision, RoomId room) {
