@@ -167,6 +167,15 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <!-- BouncyCastle is called directly. Its JCA providers are a fifth of the jar's entries, which each start reads. -->
+                  <artifact>org.bouncycastle:bcprov-lts8on</artifact>
+                  <excludes>
+                    <exclude>**/org/bouncycastle/**/jcajce/**</exclude>
+                    <exclude>**/org/bouncycastle/jce/**</exclude>
+                    <exclude>META-INF/services/java.security.Provider</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <!-- Native SQLite for the systems that unibus runs on; the rest is a third of the jar. -->
                   <artifact>org.xerial:sqlite-jdbc</artifact>
                   <excludes>

@@ -32,7 +32,6 @@ import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
-import org.bouncycastle.asn1.sec.SECNamedCurves;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x500.RDN;
 import org.bouncycastle.asn1.x500.X500Name;
@@ -56,6 +55,7 @@ import org.bouncycastle.asn1.x9.X9ECParameters;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.crypto.digests.SHA1Digest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.crypto.params.ECDomainParameters;
 import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.signers.ECDSASigner;
@@ -82,7 +82,8 @@ public final class ClusterAuthority {
     private static final int SERIAL_BITS = 127;
     private static final Pattern DNS_NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9_.-]{0,251}[A-Za-z0-9])?");
 
-    private static final X9ECParameters CURVE = SECNamedCurves.getByName("secp256r1");
+    private static final X9ECParameters CURVE =
+            CustomNamedCurves.getByName("secp256r1"); // without BigInteger's slow division
     private static final ECDomainParameters DOMAIN = new ECDomainParameters(CURVE);
     private static final AlgorithmIdentifier SIGNATURE = new AlgorithmIdentifier(X9ObjectIdentifiers.ecdsa_with_SHA256);
     private static final AlgorithmIdentifier PUBLIC_KEY =
@@ -212,7 +213,8 @@ public final class ClusterAuthority {
                 Certificate own = certificates.generateCertificate(new ByteArrayInputStream(certificate));
                 Certificate root = certificates.generateCertificate(new ByteArrayInputStream(authority));
                 PrivateKey pair = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key));
-                KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+                // It never leaves memory. PKCS #12 would encrypt and decrypt the key with 10,000 rounds of PBKDF2 each.
+                KeyStore store = KeyStore.getInstance("JKS");
                 store.load(null, null);
                 store.setKeyEntry("node", pair, new char[0], new Certificate[] {own});
                 store.setCertificateEntry("authority", root);
