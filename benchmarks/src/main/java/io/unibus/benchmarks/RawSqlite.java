@@ -7,6 +7,7 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicLong;
+import org.sqlite.SQLiteConnection;
 
 /**
  * The baseline for the creation of a room in SQLite: a transaction of three rows and a counter with
@@ -25,6 +26,7 @@ final class RawSqlite implements AutoCloseable {
 
     RawSqlite(Path file) throws SQLException {
         connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+        connection.unwrap(SQLiteConnection.class).getConnectionConfig().setAutoCommit(false); // as in the store
         statement = connection.createStatement();
         for (String sql : new String[] {
             "PRAGMA journal_mode = WAL",

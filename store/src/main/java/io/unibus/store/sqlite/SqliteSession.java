@@ -24,6 +24,10 @@ final class SqliteSession {
 
     SqliteSession(SQLiteConnection connection) {
         this.connection = connection;
+        // Otherwise the driver follows each statement by a BEGIN, to find out whether a transaction is open. This only
+        // sets the
+        // driver's flag: outside a transaction, SQLite still commits each statement.
+        connection.getConnectionConfig().setAutoCommit(false);
     }
 
     /** Runs a statement without keeping it prepared. */
