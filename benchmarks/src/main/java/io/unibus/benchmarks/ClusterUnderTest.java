@@ -3,6 +3,7 @@ package io.unibus.benchmarks;
 import io.nats.client.Connection;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 
@@ -22,6 +23,7 @@ final class ClusterUnderTest implements RunningBus {
     /** Starts a cluster, and returns when all three nodes are ready. */
     static ClusterUnderTest start(Path root, Path directory) throws IOException, InterruptedException {
         ClusterUnderTest cluster = new ClusterUnderTest(root, directory);
+        cluster.createKeyIfMissing(root.resolve("bin/unibus"));
         long begin = System.nanoTime();
         try {
             cluster.run("up");
@@ -61,16 +63,30 @@ final class ClusterUnderTest implements RunningBus {
 
     /** Returns a connection to the server of a node, 1 to 3, which the caller closes. */
     Connection connectToBuckets(int node) throws Exception {
-        return ControlLogin.connect(network + "." + node + ":4222", directory.resolve("cluster.key"));
+        return ControlLogin.connect(network + "." + node + ":4222", key());
+    }
+
+    private Path key() {
+        return directory.resolve("cluster.key");
+    }
+
+    /** Creates the key, which an operator does once and which is no part of a start. */
+    private void createKeyIfMissing(Path launcher) throws IOException, InterruptedException {
+        if (Files.notExists(key())) {
+            run(new ProcessBuilder(launcher.toString(), "cluster-key", key().toString()), "key.log");
+        }
     }
 
     private void run(String command) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder(script.toString(), command)
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(command + ".log").toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        ProcessBuilder builder = new ProcessBuilder(script.toString(), command);
         builder.environment().put("UNIBUS_CLUSTER_DIR", directory.toString());
         builder.environment().put("UNIBUS_CLUSTER_NETWORK", network);
+        run(builder, command + ".log");
+    }
+
+    private void run(ProcessBuilder builder, String log) throws IOException, InterruptedException {
+        builder.redirectErrorStream(true).redirectOutput(directory.resolve(log).toFile());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         try (ChildProcess process = ChildProcess.start(builder)) {
             process.awaitSuccess();
         }
