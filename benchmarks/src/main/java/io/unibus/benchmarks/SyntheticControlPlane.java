@@ -129,7 +129,7 @@ final class SyntheticControlPlane implements SnapshotSource {
     /** Returns the room with a number from 0. */
     static RoomId id(int room) {
         String digits = Integer.toString(room);
-        return new RoomId("room-" + "0".repeat(21 - digits.length()) + digits); // as long as a random one
+        return new RoomId("room-" + "0".repeat(21 - digits.length()) + digits); // as long as a generated one
     }
 
     /** Returns an endpoint, which is a member of the rooms from {@code n} back to {@code n - MEMBERS + 1}. */

@@ -24,9 +24,8 @@ final class SqliteSession {
 
     SqliteSession(SQLiteConnection connection) {
         this.connection = connection;
-        // Otherwise the driver follows each statement by a BEGIN, to find out whether a transaction is open. This only
-        // sets the
-        // driver's flag: outside a transaction, SQLite still commits each statement.
+        // Otherwise the driver follows each statement by a BEGIN, to find out whether a transaction is open.
+        // This only sets the driver's flag: outside a transaction, SQLite still commits each statement.
         connection.getConnectionConfig().setAutoCommit(false);
     }
 
