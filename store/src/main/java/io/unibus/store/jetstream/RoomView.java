@@ -46,9 +46,7 @@ final class RoomView implements EntryListener {
     private static final int MAX_CHANGED = 50_000;
 
     private final TreeMap<RoomId, PackedRoom> rooms = new TreeMap<>();
-    /** The rooms that keep a history. */
-    private final TreeMap<RoomId, PackedRoom> withHistory = new TreeMap<>();
-
+    private final TreeMap<RoomId, PackedRoom> roomsWithHistory = new TreeMap<>();
     private final Map<RoomId, Long> removed = new HashMap<>();
     /** The tombstones of deleted rooms whose other entries may not be removed yet. */
     private final Map<RoomId, Revisioned<RoomTombstone>> uncleared = new HashMap<>();
@@ -219,7 +217,9 @@ final class RoomView implements EntryListener {
     /** Returns the rooms that keep a history, ordered by room id. */
     synchronized List<Room> withHistory() {
         undecodable.requireAllDecodable();
-        return withHistory.values().stream().map(room -> room.state().room()).toList();
+        return roomsWithHistory.values().stream()
+                .map(room -> room.state().room())
+                .toList();
     }
 
     /** Adds memberships that {@link #takeChanged} returned to the changed ones again. */
@@ -308,7 +308,7 @@ final class RoomView implements EntryListener {
     private List<StoreChange> putRoom(RoomId key, BucketEntry entry, boolean wasUnreadable, AccessChanges changes) {
         PackedRoom before = rooms.remove(key);
         RoomId id = before == null ? key : before.id(); // the instance that the indexes share
-        withHistory.remove(id);
+        roomsWithHistory.remove(id);
         removed.remove(id);
         uncleared.remove(id);
         cleared.remove(id);
@@ -346,7 +346,7 @@ final class RoomView implements EntryListener {
         PackedRoom room = PackedRoom.of(id, record, memberships::intern);
         rooms.put(id, room);
         if (room.policy().history().isPresent()) {
-            withHistory.put(id, room);
+            roomsWithHistory.put(id, room);
         }
         shareSubject(room);
         notifyObserver(record.lastChange(), record.revision());
@@ -411,7 +411,7 @@ final class RoomView implements EntryListener {
     private synchronized List<StoreChange> reset() {
         reporter.clear(rooms.values().stream(), PackedRoom::id);
         rooms.clear();
-        withHistory.clear();
+        roomsWithHistory.clear();
         removed.clear();
         uncleared.clear();
         cleared.clear();

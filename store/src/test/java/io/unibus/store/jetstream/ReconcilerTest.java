@@ -78,7 +78,7 @@ final class ReconcilerTest {
     }
 
     @Test
-    void checkingCorrectProjectionsWritesNothing() {
+    void correctProjectionsAddNoWritesToARepair() {
         store.reconciler().run();
         long idle = writesOfARepair();
         for (int number = 0; number < 200; number++) {
