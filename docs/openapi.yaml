@@ -592,7 +592,9 @@ paths:
       tags: [operations]
       summary: Remove a node that is gone for good
       description: |
-        For admins. The other nodes take over its replicas as soon as there is a node that has none yet.
+        For admins. The other nodes take over its replicas as soon as there is a node that has none yet. The answer does not
+        wait for that. Before you stop another node, wait until `cluster` in `GET /status` has `quorum`, is not
+        `replicating`, and no longer lists the removed node in `nodes`.
       responses:
         "204": { description: The node was removed. }
         "400": { $ref: "#/components/responses/MalformedParameter" }
@@ -1335,7 +1337,7 @@ components:
       type: object
       description: Present with the replicated store. The servers reported this state at `as_of`, some seconds ago.
       additionalProperties: false
-      required: [name, as_of, quorum, failure_tolerance, servers, replicas, problems, nodes, buckets]
+      required: [name, as_of, quorum, failure_tolerance, replicating, servers, replicas, problems, nodes, buckets]
       properties:
         name: { type: string }
         as_of: { $ref: "#/components/schemas/Time" }
@@ -1344,6 +1346,9 @@ components:
           type: integer
           minimum: 0
           description: How many servers, whichever they are, can fail now without preventing any write.
+        replicating:
+          type: boolean
+          description: Whether a server that answers has yet to get its replica of a bucket, or to catch up with it.
         servers: { type: integer, minimum: 0, description: "Number of servers in the cluster, including absent ones." }
         replicas: { type: integer, minimum: 0, maximum: 5, description: The smallest number of replicas of any bucket. }
         meta_leader: { type: string }

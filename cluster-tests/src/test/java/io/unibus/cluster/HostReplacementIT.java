@@ -78,11 +78,7 @@ final class HostReplacementIT {
                 lost.wipeData();
                 replacement.option("--routes", routes(members)).restart();
                 remove(lost, members);
-                Set<String> names = members.stream().map(ClusterNode::name).collect(Collectors.toSet());
-                Await.until(
-                        "the history to have moved too",
-                        LIMIT,
-                        () -> historyServers(cluster, replacement).equals(names));
+                awaitHistoryOn(cluster, members);
                 for (ClusterNode other : members.subList(0, HOSTS - 1)) {
                     other.option("--routes", routes(members)).stop();
                     other.restart();
@@ -111,6 +107,8 @@ final class HostReplacementIT {
     void fiveHostsBecomeThree() {
         Cluster cluster = scenario.aCluster().withNodes(5).start().awaitReady();
         cluster.addAdmin(admin.endpoint());
+        cluster.awaitReplicas(5);
+        createRoomWithHistory(cluster.node(1));
         cluster.nodes().forEach(node -> {
             node.option("--replicas", "3").stop();
             node.restart();
@@ -123,11 +121,14 @@ final class HostReplacementIT {
             ClusterNode surplus = members.remove(HOSTS);
             surplus.stop();
             ClusterNode asked = members.get(0);
-            Await.until("the stopped node to be removed", LIMIT, () -> {
-                Unibus.Result removed = remove(asked, surplus.name());
-                assertThat(removed.errors()).matches("|.*node-alive\\)\n");
-                return removed.exitCode() == 0;
-            });
+            removeStopped(asked, surplus);
+            // The next node is stopped at once: no bucket may be left with two replicas when the command ends.
+            assertThat(BucketStatus.of(asked))
+                    .isNotEmpty()
+                    .allSatisfy(bucket -> assertThat(bucket.replicas())
+                            .extracting(BucketStatus.Replica::name)
+                            .hasSize(HOSTS)
+                            .doesNotContain(surplus.name()));
         }
         for (ClusterNode node : members) {
             node.option("--routes", routes(members)).stop();
@@ -135,13 +136,24 @@ final class HostReplacementIT {
             awaitTolerance(node);
         }
         requireReplicasOn(members);
+        awaitHistoryOn(cluster, members);
+    }
+
+    @Test
+    void removalDoesNotWaitForAReplacementThatIsNotThere() {
+        Cluster cluster = scenario.aCluster().withNodes(HOSTS).start().awaitReady();
+        cluster.addAdmin(admin.endpoint());
+        cluster.awaitReplicas(HOSTS);
+        cluster.node(3).stop();
+
+        assertThat(removeStopped(cluster.node(1), cluster.node(3)).output())
+                .contains("removed node node3", "works, and the loss of one more node stops it", "start another node");
     }
 
     private void whileRoomsAreCreated(Cluster cluster, ClusterNode first, Runnable replacements) throws Exception {
         awaitTolerance(first);
         cluster.addAdmin(admin.endpoint());
-        RoomPolicy policy = new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 1L << 20));
-        create(ControlPlaneClient.of(first.url(), admin), KEPT, policy);
+        createRoomWithHistory(first);
         try (Workers workers = new Workers()) {
             workers.begin(() -> createRooms(cluster.urls()));
             replacements.run();
@@ -151,6 +163,20 @@ final class HostReplacementIT {
         System.out.printf(
                 "HostReplacementIT: %d rooms created meanwhile, the longest gap %d ms%n",
                 created.size(), longestGap.toMillis());
+    }
+
+    private void createRoomWithHistory(ClusterNode node) {
+        RoomPolicy policy = new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 1L << 20));
+        create(ControlPlaneClient.of(node.url(), admin), KEPT, policy);
+    }
+
+    private static void awaitHistoryOn(Cluster cluster, List<ClusterNode> members) {
+        Set<String> names = members.stream().map(ClusterNode::name).collect(Collectors.toSet());
+        ClusterNode newest = members.get(members.size() - 1);
+        Await.until(
+                "the history to be on " + names,
+                LIMIT,
+                () -> historyServers(cluster, newest).equals(names));
     }
 
     private void requireEverythingOn(List<ClusterNode> members) {
@@ -208,13 +234,29 @@ final class HostReplacementIT {
         });
     }
 
+    /** Removes a node as soon as the others no longer take it for alive. */
+    private Unibus.Result removeStopped(ClusterNode asked, ClusterNode stopped) {
+        return Await.value(stopped.name() + " to be removed", LIMIT, () -> {
+            Unibus.Result removed = remove(asked, stopped.name());
+            assertThat(removed.errors()).matches("|.*node-alive\\)\n");
+            return Optional.of(removed).filter(answer -> answer.exitCode() == 0);
+        });
+    }
+
     /** Asks a node to remove another. Asks again while there is no quorum, as during an election. */
     private Unibus.Result remove(ClusterNode asked, String name) {
-        return Await.value("an answer about " + name, LIMIT, () -> {
-            Unibus.Result result = scenario.unibus()
-                    .run("cluster", "remove", name, "--yes", "--identity=" + seed, "--url=" + asked.url());
-            return Optional.of(result).filter(answer -> !answer.errors().contains("quorum-unconfirmed"));
-        });
+        try {
+            return Await.value("an answer about " + name, LIMIT, () -> {
+                Unibus.Result result = scenario.unibus()
+                        .run("cluster", "remove", name, "--yes", "--identity=" + seed, "--url=" + asked.url());
+                return Optional.of(result).filter(answer -> !answer.errors().contains("quorum-unconfirmed"));
+            });
+        } catch (AssertionError e) {
+            throw new AssertionError(
+                    e.getMessage() + "; " + asked.name() + " reports "
+                            + status(asked).strings("problems"),
+                    e);
+        }
     }
 
     /** Creates rooms until it is stopped. Fails when no node takes a write for too long. */

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * @param at the time on this node's clock
  * @param metaLeader the leader of the meta group, which places the buckets, if known
  * @param servers the names of the servers that answered, sorted
+ * @param absent the names of the other servers of the cluster, sorted; empty without a meta leader
  * @param clusterSize the number of servers in the cluster, including absent ones
  * @param target the target number of replicas of the buckets
  * @param replicas the smallest configured number of replicas of any bucket; 0 if a bucket does not exist
@@ -32,15 +33,19 @@ public record ClusterState(
         Instant at,
         Optional<String> metaLeader,
         List<String> servers,
+        List<String> absent,
         int clusterSize,
         int target,
         int replicas,
         int tolerance,
         List<BucketState> buckets,
         List<String> degraded) {
+    /** The lag from which a replica counts as catching up. Under load a smaller one is normal. */
+    private static final long CATCH_UP_LAG = 1_000;
 
     public ClusterState {
         servers = List.copyOf(servers);
+        absent = List.copyOf(absent);
         buckets = List.copyOf(buckets);
         degraded = List.copyOf(degraded);
     }
@@ -74,10 +79,14 @@ public record ClusterState(
             return (int) current() - Quorum.majority(configured);
         }
 
-        boolean isWholeAt(int target) {
-            return configured == target
-                    && current() == target
-                    && replicas.stream().allMatch(ReplicaState::keepsUp);
+        /** Returns whether one of the servers has yet to get a replica that is missing, or to catch up with its own. */
+        private boolean isReplicatingTo(List<String> servers) {
+            return servers.stream()
+                    .anyMatch(server -> replicas.stream()
+                            .filter(replica -> replica.server().equals(server))
+                            .findFirst()
+                            .map(replica -> !replica.keepsUp())
+                            .orElse(replicas.size() < configured));
         }
     }
 
@@ -91,9 +100,8 @@ public record ClusterState(
      */
     public record ReplicaState(
             String server, boolean leader, boolean current, boolean offline, long lag, Optional<Long> lastSequence) {
-        /** Returns whether the replica keeps up with the leader. Under load a small lag is normal. */
         boolean keepsUp() {
-            return current && lag < 1_000;
+            return current && lag < CATCH_UP_LAG;
         }
     }
 
@@ -124,6 +132,7 @@ public record ClusterState(
                 at,
                 meta.map(ServerReport::name),
                 List.copyOf(byName.keySet()),
+                absent(byName, meta),
                 size,
                 target,
                 buckets.stream().mapToInt(BucketState::configured).min().orElse(0),
@@ -169,7 +178,7 @@ public record ClusterState(
                             false,
                             follower.isPresent(),
                             follower.offline(),
-                            follower.lag(),
+                            lag(follower, stream, lastSequence(held, follower.name())),
                             lastSequence(held, follower.name()))));
         });
         long current = replicas.stream().filter(ReplicaState::current).count();
@@ -180,6 +189,16 @@ public record ClusterState(
                 replicas,
                 configured > 0 && current >= Quorum.majority(configured),
                 held.size() == configured ? identical(held) : Optional.empty());
+    }
+
+    /**
+     * Returns by how many entries a follower is behind. One that got a Raft snapshot has no lag in the log while it still
+     * fetches the records. A small difference of sequences means nothing, since servers answer at different moments.
+     */
+    private static long lag(ReplicaReport follower, StreamReport leader, Optional<Long> lastSequence) {
+        long missing =
+                lastSequence.map(own -> leader.digest().lastSequence() - own).orElse(0L);
+        return missing < CATCH_UP_LAG ? follower.lag() : Math.max(follower.lag(), missing);
     }
 
     /** Returns the state of a bucket on a server without a cluster, where streams have no leader. */
@@ -234,7 +253,8 @@ public record ClusterState(
         }
         if (servers.size() < size) {
             sentences.add(servers.size() + " of " + size + " servers answer (" + String.join(", ", servers.keySet())
-                    + ")" + meta.map(leader -> absent(servers, leader)).orElse(""));
+                    + ")"
+                    + missing(absent(servers, meta), buckets));
         }
         Map<String, List<String>> bySentence = new LinkedHashMap<>();
         for (BucketState bucket : buckets) {
@@ -247,12 +267,20 @@ public record ClusterState(
         return sentences;
     }
 
-    private static String absent(Map<String, ServerReport> servers, ServerReport leader) {
-        String names = leader.metaFollowers().stream()
+    private static List<String> absent(Map<String, ServerReport> servers, Optional<ServerReport> meta) {
+        return meta.stream()
+                .flatMap(leader -> leader.metaFollowers().stream())
                 .map(ReplicaReport::name)
                 .filter(name -> !servers.containsKey(name))
                 .sorted()
-                .map(name -> name + " (if it is gone for good: unibus cluster remove " + name + ")")
+                .toList();
+    }
+
+    /** Names the absent servers. Advises their removal only if it can succeed, which needs a quorum in each bucket. */
+    private static String missing(List<String> absent, List<BucketState> buckets) {
+        boolean removable = buckets.stream().allMatch(BucketState::quorum);
+        String names = absent.stream()
+                .map(name -> removable ? name + " (if it is gone for good: unibus cluster remove " + name + ")" : name)
                 .collect(Collectors.joining(", "));
         return names.isEmpty() ? "" : ", missing: " + names;
     }
@@ -290,6 +318,11 @@ public record ClusterState(
                     + " replicas current, not: " + String.join(", ", behind));
         }
         return Optional.empty();
+    }
+
+    /** Returns whether a server that answers has yet to get its replica of a bucket, or to catch up with it. */
+    public boolean isReplicating() {
+        return buckets.stream().anyMatch(bucket -> bucket.isReplicatingTo(servers));
     }
 
     public boolean isDegraded() {

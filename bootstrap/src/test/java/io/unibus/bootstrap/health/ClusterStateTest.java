@@ -21,6 +21,7 @@ class ClusterStateTest {
 
     private final Map<String, Duration> silence = new HashMap<>();
     private final Map<String, StreamReport.Digest> digests = new HashMap<>();
+    private String[] bucketFollowers = {"n2", "n3"};
 
     /** Returns the state of three servers, where n1 leads all groups and only the named servers answer. */
     private ClusterState state(int replicas, String... answering) {
@@ -34,7 +35,7 @@ class ClusterStateTest {
                             new StreamReport(
                                     "n1",
                                     replicas,
-                                    replicas == 3 ? followers("n2", "n3") : List.of(),
+                                    replicas == 3 ? followers(bucketFollowers) : List.of(),
                                     digests.getOrDefault(name, DIGEST)));
                 }
             }
@@ -71,6 +72,7 @@ class ClusterStateTest {
                         "2 of 3 servers answer (n1, n2), missing: n3 (if it is gone for good: unibus cluster remove n3)",
                         "all buckets: 2 of 3 replicas current, not: n3");
         assertThat(state.buckets()).allMatch(ClusterState.BucketState::quorum);
+        assertThat(state.absent()).containsExactly("n3");
     }
 
     @Test
@@ -104,6 +106,39 @@ class ClusterStateTest {
         ClusterState state = state(3, "n1", "n2", "n3");
         assertThat(state.buckets()).allMatch(bucket -> bucket.identical().isEmpty());
         assertThat(state.degraded()).isEmpty();
+    }
+
+    @Test
+    void replicaThatStillFetchesRecordsIsBehindAlthoughItsLogIsCurrent() {
+        digests.put("n1", new StreamReport.Digest(5_000, 1000, 1, 5_012, 10, 2));
+        digests.put("n2", digests.get("n1"));
+        ClusterState state = state(3, "n1", "n2", "n3");
+        assertThat(state.isReplicating()).isTrue();
+        assertThat(state.degraded()).containsExactly("all buckets: 2 of 3 replicas current, not: n3");
+        assertThat(state.buckets().get(0).replicas())
+                .extracting(ClusterState.ReplicaState::lag)
+                .containsExactly(0L, 0L, 5_000L);
+    }
+
+    @Test
+    void missingReplicaIsReplicatedOnlyWhileAServerCanTakeIt() {
+        assertThat(state(3, "n1", "n2", "n3").isReplicating()).isFalse();
+        assertThat(state(3, "n1", "n2", "n3", "n4").isReplicating()).isFalse();
+        silence.put("n3", Duration.ofSeconds(3));
+        assertThat(state(3, "n1", "n2", "n4").isReplicating()).isFalse();
+        bucketFollowers = new String[] {"n2"};
+        assertThat(state(3, "n1", "n2").isReplicating()).isFalse();
+        assertThat(state(3, "n1", "n2", "n4").isReplicating()).isTrue();
+    }
+
+    @Test
+    void removalIsNotAdvisedWhileABucketHasNoQuorum() {
+        bucketFollowers = new String[] {"n3"};
+        silence.put("n3", Duration.ofSeconds(3));
+        assertThat(state(3, "n1", "n2").degraded())
+                .containsExactly(
+                        "2 of 3 servers answer (n1, n2), missing: n3",
+                        "all buckets: no quorum, 1 of 3 replicas take part");
     }
 
     @Test

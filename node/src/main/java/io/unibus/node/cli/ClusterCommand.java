@@ -2,6 +2,8 @@ package io.unibus.node.cli;
 
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.protocol.JsonObject;
+import java.time.Duration;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,10 +22,15 @@ final class ClusterCommand extends BaseCommand {
                 "Remove a node whose host or disk is gone for good. For admins.",
                 "",
                 "Its copies of the records are replaced as soon as there is a node that has none yet: start a new"
-                        + " node under a new name, before or after. A running node is not removed."
+                        + " node under a new name, before or after. A running node is not removed.",
+                "",
+                "Waits for up to 5 minutes until the running nodes have these copies, and exits with 69 if they do"
+                        + " not. Stop no other node before that."
             },
             footer = {"", "Example:", "  unibus cluster remove --identity admin.seed node3"})
     static final class Remove extends PeerCommand {
+        private static final Duration TAKEOVER_LIMIT = Duration.ofMinutes(5);
+
         @Parameters(paramLabel = "NAME", description = "The node's name, as `unibus status` shows it.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private String name;
@@ -48,8 +55,13 @@ final class ClusterCommand extends BaseCommand {
             json.print(
                     out(),
                     fields -> fields.field("removed", name),
-                    () -> out().println("removed node " + name + " from the cluster; `unibus status` shows when"
-                            + " the other nodes have taken over its replicas"));
+                    () -> out().println("removed node " + name + " from the cluster; waiting for the others to take"
+                            + " over its replicas"));
+            out().flush();
+            JsonObject cluster = new ReplicaTakeover(name, statusClient(identity)::status).await(TAKEOVER_LIMIT);
+            if (!json.isSet()) {
+                StatusCommand.printSummary(cluster, out());
+            }
         }
     }
 }

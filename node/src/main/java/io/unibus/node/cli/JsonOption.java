@@ -13,6 +13,10 @@ final class JsonOption {
     @Option(names = "--json", description = "Print the result as JSON.")
     private boolean json;
 
+    boolean isSet() {
+        return json;
+    }
+
     /** Prints a single result: its fields as a JSON object, or with {@code printText}. */
     void print(PrintWriter out, Consumer<JsonWriter> fields, Runnable printText) {
         if (json) {

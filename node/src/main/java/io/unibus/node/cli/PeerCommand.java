@@ -5,11 +5,13 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
 import io.unibus.client.StateDirectory;
+import io.unibus.client.StatusClient;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -64,6 +66,12 @@ abstract class PeerCommand extends BaseCommand {
                 .listener(listener);
         found.trust().ifPresent(builder::trust);
         return builder.connect();
+    }
+
+    /** Returns a client for the status of the chosen node. */
+    final StatusClient statusClient(Identity identity) {
+        NodeAddress found = Objects.requireNonNull(node);
+        return new StatusClient(found.url(), Optional.of(identity), found.trust());
     }
 
     abstract void run(Identity identity, ControlPlaneClient client);

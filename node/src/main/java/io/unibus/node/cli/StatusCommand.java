@@ -6,6 +6,7 @@ import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
+import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -136,8 +137,7 @@ final class StatusCommand extends BaseCommand implements Callable<Integer> {
 
     private void printCluster(JsonObject cluster) {
         out().println();
-        printLine("Cluster " + cluster.requiredString("name") + ": " + tolerance(cluster));
-        cluster.strings("problems").forEach(problem -> printLine("  " + problem));
+        printSummary(cluster, out());
         out().println();
         TextTable nodes = new TextTable("NODE", "SEEN", "VERSION", "BUS-AUTH", "HTTP", "STARTED");
         for (JsonObject node : cluster.objects("nodes")) {
@@ -163,6 +163,12 @@ final class StatusCommand extends BaseCommand implements Callable<Integer> {
                     replicas(bucket.objects("replicas")));
         }
         buckets.print(out()); // a shortened list of replicas could hide one that is offline
+    }
+
+    /** Prints how many more nodes may fail, and the problems of the cluster. */
+    static void printSummary(JsonObject cluster, PrintWriter out) {
+        out.println(PrintableText.of("Cluster " + cluster.requiredString("name") + ": " + tolerance(cluster)));
+        cluster.strings("problems").forEach(problem -> out.println(PrintableText.of("  " + problem)));
     }
 
     private void printDenials(JsonObject status) {

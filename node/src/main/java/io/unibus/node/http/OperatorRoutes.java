@@ -169,6 +169,7 @@ final class OperatorRoutes {
         json.field("as_of", state.at().truncatedTo(ChronoUnit.MILLIS));
         json.field("quorum", state.buckets().stream().allMatch(ClusterState.BucketState::quorum));
         json.field("failure_tolerance", state.tolerance());
+        json.field("replicating", state.isReplicating());
         json.field("servers", state.clusterSize());
         json.field("replicas", state.replicas());
         state.metaLeader().ifPresent(leader -> json.field("meta_leader", leader));
@@ -187,6 +188,7 @@ final class OperatorRoutes {
                 .map(ClusterState.ReplicaState::server)
                 .forEach(name -> nodes.put(name, new NodeLine(name, Optional.empty())));
         state.servers().forEach(name -> nodes.put(name, new NodeLine(name, Optional.empty())));
+        state.absent().forEach(name -> nodes.put(name, new NodeLine(name, Optional.empty())));
         keeper.nodes().forEach(node -> nodes.put(node.name(), new NodeLine(node.name(), Optional.of(node))));
         return List.copyOf(nodes.values());
     }
