@@ -593,8 +593,8 @@ paths:
       summary: Remove a node that is gone for good
       description: |
         For admins. The other nodes take over its replicas as soon as there is a node that has none yet. The answer does not
-        wait for that. Before you stop another node, wait until `cluster` in `GET /status` has `quorum`, is not
-        `replicating`, and no longer lists the removed node in `nodes`.
+        wait for that. Before you stop another node, wait until `GET /status` has shown each bucket with `quorum`, not
+        `replicating`, and without the removed node among its `replicas`.
       responses:
         "204": { description: The node was removed. }
         "400": { $ref: "#/components/responses/MalformedParameter" }
@@ -1337,7 +1337,7 @@ components:
       type: object
       description: Present with the replicated store. The servers reported this state at `as_of`, some seconds ago.
       additionalProperties: false
-      required: [name, as_of, quorum, failure_tolerance, replicating, servers, replicas, problems, nodes, buckets]
+      required: [name, as_of, quorum, failure_tolerance, servers, replicas, problems, nodes, buckets]
       properties:
         name: { type: string }
         as_of: { $ref: "#/components/schemas/Time" }
@@ -1346,9 +1346,6 @@ components:
           type: integer
           minimum: 0
           description: How many servers, whichever they are, can fail now without preventing any write.
-        replicating:
-          type: boolean
-          description: Whether a server that answers has yet to get its replica of a bucket, or to catch up with it.
         servers: { type: integer, minimum: 0, description: "Number of servers in the cluster, including absent ones." }
         replicas: { type: integer, minimum: 0, maximum: 5, description: The smallest number of replicas of any bucket. }
         meta_leader: { type: string }
@@ -1374,11 +1371,14 @@ components:
     Bucket:
       type: object
       additionalProperties: false
-      required: [name, quorum, replicas]
+      required: [name, quorum, replicating, replicas]
       properties:
         name: { type: string }
         leader: { type: string }
         quorum: { type: boolean }
+        replicating:
+          type: boolean
+          description: Whether a running server has yet to get its replica, or is behind with it, as it may be during any write.
         identical: { type: boolean, description: Whether all replicas have the same content; absent while that is unknown. }
         replicas:
           type: array

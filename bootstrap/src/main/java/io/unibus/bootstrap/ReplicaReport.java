@@ -15,7 +15,12 @@ public record ReplicaReport(String name, boolean current, boolean offline, Durat
 
     /** Returns whether the replica is present, so that it would acknowledge a write now. */
     public boolean isPresent() {
-        return current && !offline && silentFor.compareTo(MAX_SILENCE) < 0;
+        return current && isHeard();
+    }
+
+    /** Returns whether the leader has heard from the replica lately, even if that is behind. */
+    public boolean isHeard() {
+        return !offline && silentFor.compareTo(MAX_SILENCE) < 0;
     }
 
     boolean isCaughtUp() {

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -78,7 +79,7 @@ final class HostReplacementIT {
                 lost.wipeData();
                 replacement.option("--routes", routes(members)).restart();
                 remove(lost, members);
-                awaitHistoryOn(cluster, members);
+                awaitHistoryOn(cluster, members, KEPT);
                 for (ClusterNode other : members.subList(0, HOSTS - 1)) {
                     other.option("--routes", routes(members)).stop();
                     other.restart();
@@ -108,13 +109,17 @@ final class HostReplacementIT {
         Cluster cluster = scenario.aCluster().withNodes(5).start().awaitReady();
         cluster.addAdmin(admin.endpoint());
         cluster.awaitReplicas(5);
-        createRoomWithHistory(cluster.node(1));
+        createRoomWithHistory(cluster.node(1), KEPT);
         cluster.nodes().forEach(node -> {
             node.option("--replicas", "3").stop();
             node.restart();
             cluster.awaitRecovered();
         });
         cluster.awaitReplicas(HOSTS);
+        // Unlike the first, these histories are on only three of the hosts, so that some have to move.
+        List<RoomId> later =
+                IntStream.range(0, 5).mapToObj(i -> new RoomId("later" + i)).toList();
+        later.forEach(room -> createRoomWithHistory(cluster.node(1), room));
 
         List<ClusterNode> members = new ArrayList<>(cluster.nodes());
         while (members.size() > HOSTS) {
@@ -122,13 +127,10 @@ final class HostReplacementIT {
             surplus.stop();
             ClusterNode asked = members.get(0);
             removeStopped(asked, surplus);
-            // The next node is stopped at once: no bucket may be left with two replicas when the command ends.
             assertThat(BucketStatus.of(asked))
-                    .isNotEmpty()
-                    .allSatisfy(bucket -> assertThat(bucket.replicas())
-                            .extracting(BucketStatus.Replica::name)
-                            .hasSize(HOSTS)
-                            .doesNotContain(surplus.name()));
+                    .as("buckets when the command has ended, and the next node is stopped at once")
+                    .flatExtracting(BucketStatus::replicas)
+                    .noneMatch(replica -> replica.name().equals(surplus.name()));
         }
         for (ClusterNode node : members) {
             node.option("--routes", routes(members)).stop();
@@ -136,7 +138,8 @@ final class HostReplacementIT {
             awaitTolerance(node);
         }
         requireReplicasOn(members);
-        awaitHistoryOn(cluster, members);
+        awaitHistoryOn(cluster, members, KEPT);
+        later.forEach(room -> awaitHistoryOn(cluster, members, room));
     }
 
     @Test
@@ -153,7 +156,7 @@ final class HostReplacementIT {
     private void whileRoomsAreCreated(Cluster cluster, ClusterNode first, Runnable replacements) throws Exception {
         awaitTolerance(first);
         cluster.addAdmin(admin.endpoint());
-        createRoomWithHistory(first);
+        createRoomWithHistory(first, KEPT);
         try (Workers workers = new Workers()) {
             workers.begin(() -> createRooms(cluster.urls()));
             replacements.run();
@@ -165,18 +168,18 @@ final class HostReplacementIT {
                 created.size(), longestGap.toMillis());
     }
 
-    private void createRoomWithHistory(ClusterNode node) {
+    private void createRoomWithHistory(ClusterNode node, RoomId room) {
         RoomPolicy policy = new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 1L << 20));
-        create(ControlPlaneClient.of(node.url(), admin), KEPT, policy);
+        create(ControlPlaneClient.of(node.url(), admin), room, policy);
     }
 
-    private static void awaitHistoryOn(Cluster cluster, List<ClusterNode> members) {
+    private static void awaitHistoryOn(Cluster cluster, List<ClusterNode> members, RoomId room) {
         Set<String> names = members.stream().map(ClusterNode::name).collect(Collectors.toSet());
         ClusterNode newest = members.get(members.size() - 1);
         Await.until(
-                "the history to be on " + names,
+                "the history of " + room + " to be on " + names,
                 LIMIT,
-                () -> historyServers(cluster, newest).equals(names));
+                () -> historyServers(cluster, newest, room).equals(names));
     }
 
     private void requireEverythingOn(List<ClusterNode> members) {
@@ -245,10 +248,11 @@ final class HostReplacementIT {
 
     /** Asks a node to remove another. Asks again while there is no quorum, as during an election. */
     private Unibus.Result remove(ClusterNode asked, String name) {
+        List<String> arguments =
+                List.of("cluster", "remove", name, "--yes", "--identity=" + seed, "--url=" + asked.url());
         try {
             return Await.value("an answer about " + name, LIMIT, () -> {
-                Unibus.Result result = scenario.unibus()
-                        .run("cluster", "remove", name, "--yes", "--identity=" + seed, "--url=" + asked.url());
+                Unibus.Result result = scenario.unibus().run(scenario.unibus().builder(arguments), LIMIT);
                 return Optional.of(result).filter(answer -> !answer.errors().contains("quorum-unconfirmed"));
             });
         } catch (AssertionError e) {
@@ -284,11 +288,11 @@ final class HostReplacementIT {
     }
 
     /** Returns the servers that have a current replica of the room's history. */
-    private static Set<String> historyServers(Cluster cluster, ClusterNode asked) {
+    private static Set<String> historyServers(Cluster cluster, ClusterNode asked, RoomId room) {
         Connection history = ControlLogin.toHistory(asked.nats(), cluster.key());
         try {
             ClusterInfo stream = history.jetStreamManagement()
-                    .getStreamInfo(BusSubjects.historyStream(KEPT))
+                    .getStreamInfo(BusSubjects.historyStream(room))
                     .getClusterInfo();
             return Stream.concat(
                             Stream.of(stream.getLeader()),

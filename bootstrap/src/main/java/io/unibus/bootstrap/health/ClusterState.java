@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The state of the replicated store at one moment, as reported by its servers.
@@ -56,6 +58,7 @@ public record ClusterState(
      * @param leader the leader, if known
      * @param configured the configured number of replicas; 0 if the bucket does not exist
      * @param quorum whether a majority of the replicas is present
+     * @param replicating whether a running server has yet to get its replica, or is behind with it
      * @param identical whether all replicas have the same content, judging by the number of messages, bytes, sequences
      *     and keys; empty if they are at different sequences or do not all answer
      */
@@ -65,6 +68,7 @@ public record ClusterState(
             int configured,
             List<ReplicaState> replicas,
             boolean quorum,
+            boolean replicating,
             Optional<Boolean> identical) {
         public BucketState {
             replicas = List.copyOf(replicas);
@@ -77,16 +81,6 @@ public record ClusterState(
         /** Returns the number of replicas that can fail without loss of the quorum; negative without a quorum. */
         int tolerance() {
             return (int) current() - Quorum.majority(configured);
-        }
-
-        /** Returns whether one of the servers has yet to get a replica that is missing, or to catch up with its own. */
-        private boolean isReplicatingTo(List<String> servers) {
-            return servers.stream()
-                    .anyMatch(server -> replicas.stream()
-                            .filter(replica -> replica.server().equals(server))
-                            .findFirst()
-                            .map(replica -> !replica.keepsUp())
-                            .orElse(replicas.size() < configured));
         }
     }
 
@@ -118,7 +112,7 @@ public record ClusterState(
         boolean clustered = byName.values().stream().anyMatch(report -> report.metaSize() > 0);
         List<BucketState> buckets = new ArrayList<>();
         for (Bucket bucket : Bucket.values()) {
-            buckets.add(bucket(bucket, byName, clustered));
+            buckets.add(bucket(bucket, byName, meta, clustered));
         }
         int size = byName.values().stream()
                 .mapToInt(report -> Math.max(1, report.metaSize()))
@@ -152,7 +146,8 @@ public record ClusterState(
                 .orElse(-1);
     }
 
-    private static BucketState bucket(Bucket bucket, Map<String, ServerReport> servers, boolean clustered) {
+    private static BucketState bucket(
+            Bucket bucket, Map<String, ServerReport> servers, Optional<ServerReport> meta, boolean clustered) {
         Map<String, StreamReport> held = new TreeMap<>();
         servers.forEach((name, report) ->
                 Optional.ofNullable(report.streams().get(bucket.stream())).ifPresent(stream -> held.put(name, stream)));
@@ -188,7 +183,29 @@ public record ClusterState(
                 configured,
                 replicas,
                 configured > 0 && current >= Quorum.majority(configured),
+                isReplicating(replicas, configured, meta),
                 held.size() == configured ? identical(held) : Optional.empty());
+    }
+
+    /**
+     * Returns whether a running server has yet to get its replica, or is behind with it. Only the meta leader knows which
+     * servers run and belong to the cluster: a busy one may answer too late, and a removed one may answer. Without its
+     * report, any server may be running.
+     */
+    private static boolean isReplicating(List<ReplicaState> replicas, int configured, Optional<ServerReport> meta) {
+        Set<String> holders = replicas.stream().map(ReplicaState::server).collect(Collectors.toSet());
+        Set<String> behind = replicas.stream()
+                .filter(replica -> !replica.keepsUp())
+                .map(ReplicaState::server)
+                .collect(Collectors.toSet());
+        boolean vacant = holders.size() < configured;
+        return meta.map(leader -> Stream.concat(
+                                Stream.of(leader.name()),
+                                leader.metaFollowers().stream()
+                                        .filter(ReplicaReport::isHeard)
+                                        .map(ReplicaReport::name))
+                        .anyMatch(server -> holders.contains(server) ? behind.contains(server) : vacant))
+                .orElse(vacant || !behind.isEmpty());
     }
 
     /**
@@ -212,6 +229,7 @@ public record ClusterState(
                 held.isEmpty() ? 0 : 1,
                 replicas,
                 !held.isEmpty(),
+                false,
                 held.isEmpty() ? Optional.empty() : Optional.of(true));
     }
 
@@ -318,11 +336,6 @@ public record ClusterState(
                     + " replicas current, not: " + String.join(", ", behind));
         }
         return Optional.empty();
-    }
-
-    /** Returns whether a server that answers has yet to get its replica of a bucket, or to catch up with it. */
-    public boolean isReplicating() {
-        return buckets.stream().anyMatch(bucket -> bucket.isReplicatingTo(servers));
     }
 
     public boolean isDegraded() {

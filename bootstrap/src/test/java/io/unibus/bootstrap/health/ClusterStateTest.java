@@ -113,22 +113,32 @@ class ClusterStateTest {
         digests.put("n1", new StreamReport.Digest(5_000, 1000, 1, 5_012, 10, 2));
         digests.put("n2", digests.get("n1"));
         ClusterState state = state(3, "n1", "n2", "n3");
-        assertThat(state.isReplicating()).isTrue();
+        assertThat(state.buckets()).allMatch(ClusterState.BucketState::replicating);
         assertThat(state.degraded()).containsExactly("all buckets: 2 of 3 replicas current, not: n3");
         assertThat(state.buckets().get(0).replicas())
                 .extracting(ClusterState.ReplicaState::lag)
                 .containsExactly(0L, 0L, 5_000L);
     }
 
+    private static boolean isReplicating(ClusterState state) {
+        return state.buckets().stream().anyMatch(ClusterState.BucketState::replicating);
+    }
+
     @Test
-    void missingReplicaIsReplicatedOnlyWhileAServerCanTakeIt() {
-        assertThat(state(3, "n1", "n2", "n3").isReplicating()).isFalse();
-        assertThat(state(3, "n1", "n2", "n3", "n4").isReplicating()).isFalse();
+    void replicaOfAnAbsentServerIsNotReplicating() {
+        assertThat(isReplicating(state(3, "n1", "n2", "n3"))).isFalse();
         silence.put("n3", Duration.ofSeconds(3));
-        assertThat(state(3, "n1", "n2", "n4").isReplicating()).isFalse();
+        assertThat(isReplicating(state(3, "n1", "n2"))).isFalse();
+    }
+
+    @Test
+    void missingReplicaIsReplicatingWhileTheMetaLeaderHearsAServerThatCanTakeIt() {
         bucketFollowers = new String[] {"n2"};
-        assertThat(state(3, "n1", "n2").isReplicating()).isFalse();
-        assertThat(state(3, "n1", "n2", "n4").isReplicating()).isTrue();
+        assertThat(isReplicating(state(3, "n1", "n2"))).as("n3 answers late").isTrue();
+        silence.put("n3", Duration.ofSeconds(3));
+        assertThat(isReplicating(state(3, "n1", "n2"))).isFalse();
+        assertThat(isReplicating(state(3, "n1", "n2", "removed"))).isFalse();
+        assertThat(isReplicating(state(3, "n2"))).as("no leader answers").isTrue();
     }
 
     @Test

@@ -25,7 +25,7 @@ final class ClusterCommand extends BaseCommand {
                         + " node under a new name, before or after. A running node is not removed.",
                 "",
                 "Waits for up to 5 minutes until the running nodes have these copies, and exits with 69 if they do"
-                        + " not. Stop no other node before that."
+                        + " not. Then it says whether the cluster survives the loss of another node."
             },
             footer = {"", "Example:", "  unibus cluster remove --identity admin.seed node3"})
     static final class Remove extends PeerCommand {

@@ -7,6 +7,9 @@ import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -18,6 +21,8 @@ final class ReplicaTakeover {
 
     private final String removed;
     private final Supplier<byte[]> status;
+    /** The names of the buckets that some status has shown as taken over. Under load, none may show all at once. */
+    private final Set<String> takenOver = new HashSet<>();
 
     /**
      * @param removed the name of the removed node, or its id
@@ -42,7 +47,7 @@ final class ReplicaTakeover {
                 JsonObject cluster = JsonObject.parse(status.get())
                         .object("cluster")
                         .orElseThrow(() -> new MalformedException("status", "it shows no cluster"));
-                if (isComplete(cluster)) {
+                if (update(cluster)) {
                     return cluster;
                 }
                 obstacle = String.join("; ", cluster.strings("problems"));
@@ -57,14 +62,21 @@ final class ReplicaTakeover {
         }
     }
 
-    /** Returns whether the takeover is complete. A status may be older than the removal; it then lists the node. */
-    private boolean isComplete(JsonObject cluster) {
-        String id = PeerId.of(removed);
-        return cluster.requiredBoolean("quorum")
-                && !cluster.requiredBoolean("replicating")
-                && cluster.objects("nodes").stream()
-                        .noneMatch(
-                                node -> PeerId.of(node.requiredString("name")).equals(id));
+    /** Notes the buckets that have been taken over, and returns whether all are and the status is newer than the removal. */
+    private boolean update(JsonObject cluster) {
+        List<JsonObject> buckets = cluster.objects("buckets");
+        buckets.stream()
+                .filter(bucket -> bucket.requiredBoolean("quorum")
+                        && !bucket.requiredBoolean("replicating")
+                        && bucket.objects("replicas").stream().noneMatch(this::isRemoved))
+                .forEach(bucket -> takenOver.add(bucket.requiredString("name")));
+        boolean isMissed =
+                cluster.objects("nodes").stream().anyMatch(node -> isRemoved(node) && !node.requiredBoolean("alive"));
+        return takenOver.size() == buckets.size() && !isMissed;
+    }
+
+    private boolean isRemoved(JsonObject named) {
+        return PeerId.of(named.requiredString("name")).equals(PeerId.of(removed));
     }
 
     private void pause() {
@@ -80,6 +92,7 @@ final class ReplicaTakeover {
         return new FatalException(
                 ExitCode.UNAVAILABLE,
                 "node " + removed + " was removed, but the others have not taken over its replicas "
-                        + PrintableText.of(when) + ": stop no other node until `unibus status` shows that they have");
+                        + PrintableText.of(when)
+                        + ": stop no other node until `unibus status` names no problem of a bucket");
     }
 }

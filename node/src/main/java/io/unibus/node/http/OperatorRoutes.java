@@ -169,7 +169,6 @@ final class OperatorRoutes {
         json.field("as_of", state.at().truncatedTo(ChronoUnit.MILLIS));
         json.field("quorum", state.buckets().stream().allMatch(ClusterState.BucketState::quorum));
         json.field("failure_tolerance", state.tolerance());
-        json.field("replicating", state.isReplicating());
         json.field("servers", state.clusterSize());
         json.field("replicas", state.replicas());
         state.metaLeader().ifPresent(leader -> json.field("meta_leader", leader));
@@ -209,6 +208,7 @@ final class OperatorRoutes {
         json.field("name", bucket.bucket().bucketName());
         bucket.leader().ifPresent(leader -> json.field("leader", leader));
         json.field("quorum", bucket.quorum());
+        json.field("replicating", bucket.replicating());
         bucket.identical().ifPresent(identical -> json.field("identical", identical));
         json.array("replicas", bucket.replicas(), (replica, object) -> {
             object.field("name", replica.server());

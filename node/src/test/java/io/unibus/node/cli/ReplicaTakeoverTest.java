@@ -12,40 +12,79 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicaTakeoverTest {
-    private static byte[] status(boolean quorum, boolean replicating, String... nodes) {
+    private static final Shown WHOLE = new Shown(true, false, List.of("a", "b", "d"));
+    private static final Shown BEHIND = new Shown(true, true, List.of("a", "b", "d"));
+
+    /** A bucket as the status shows it. */
+    private record Shown(boolean quorum, boolean replicating, List<String> replicas) {}
+
+    /** @param nodes whether each node is alive, by its name */
+    private static byte[] status(Map<String, Boolean> nodes, Shown... buckets) {
         return JsonWriter.object(json -> json.object("cluster", cluster -> {
-            cluster.field("quorum", quorum);
-            cluster.field("replicating", replicating);
-            cluster.strings("problems", replicating ? List.of("d is behind") : List.of());
-            cluster.array("nodes", List.of(nodes), (name, node) -> node.field("name", name));
+            cluster.strings("problems", List.of("d is behind"));
+            cluster.array("nodes", nodes.entrySet(), (node, object) -> {
+                object.field("name", node.getKey());
+                object.field("alive", node.getValue());
+            });
+            cluster.array("buckets", IntStream.range(0, buckets.length).boxed().toList(), (number, object) -> {
+                object.field("name", "bucket" + number);
+                object.field("quorum", buckets[number].quorum());
+                object.field("replicating", buckets[number].replicating());
+                object.array("replicas", buckets[number].replicas(), (name, replica) -> replica.field("name", name));
+            });
         }));
     }
 
-    @Test
-    void waitsUntilTheRemovedNodeIsReplacedAndTheNewReplicaHasCaughtUp() {
-        Queue<byte[]> answers = new ArrayDeque<>(List.of(
-                status(true, false, "a", "b", "c"),
-                status(true, false, "a", "b", "id:" + PeerId.of("c")),
-                status(false, false),
-                "<html>".getBytes(StandardCharsets.UTF_8),
-                status(true, true, "a", "b", "d"),
-                status(true, false, "a", "b", "d")));
+    private static byte[] status(Shown... buckets) {
+        return status(Map.of(), buckets);
+    }
+
+    private static void assertEndsWithTheLastOf(byte[]... statuses) {
+        Queue<byte[]> answers = new ArrayDeque<>(List.of(statuses));
         new ReplicaTakeover("c", answers::remove).await(Duration.ofMinutes(1));
         assertThat(answers).isEmpty();
     }
 
     @Test
+    void waitsUntilTheRemovedNodeIsReplacedAndTheNewReplicaHasCaughtUp() {
+        assertEndsWithTheLastOf(
+                status(new Shown(true, false, List.of("a", "b", "c"))),
+                status(new Shown(true, false, List.of("a", "b", "id:" + PeerId.of("c")))),
+                status(new Shown(false, false, List.of())),
+                "<html>".getBytes(StandardCharsets.UTF_8),
+                status(BEHIND),
+                status(WHOLE));
+    }
+
+    @Test
+    void bucketsNeedNotBeWholeAtTheSameMoment() {
+        assertEndsWithTheLastOf(status(WHOLE, BEHIND), status(WHOLE, BEHIND), status(BEHIND, WHOLE));
+    }
+
+    @Test
+    void waitsForAStatusThatDoesNotMissTheRemovedNode() {
+        assertEndsWithTheLastOf(status(Map.of("c", false), WHOLE), status(WHOLE));
+    }
+
+    @Test
+    void removedNodeThatRunsAgainDoesNotProlongTheWait() {
+        assertEndsWithTheLastOf(status(Map.of("c", true), WHOLE));
+    }
+
+    @Test
     void afterTheLimitSaysThatTheNodeIsRemovedAndWhatIsMissing() {
-        assertThatThrownBy(() -> new ReplicaTakeover("c", () -> status(true, true, "a", "b", "d")).await(Duration.ZERO))
+        assertThatThrownBy(() -> new ReplicaTakeover("c", () -> status(BEHIND)).await(Duration.ZERO))
                 .isInstanceOf(FatalException.class)
                 .hasMessage(
                         "node c was removed, but the others have not taken over its replicas after 0 s (d is behind):"
-                                + " stop no other node until `unibus status` shows that they have");
+                                + " stop no other node until `unibus status` names no problem of a bucket");
     }
 
     @Test
