@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A bucket of the cluster as {@code /status} of a node shows it. */
-record BucketStatus(String name, Optional<String> leader, boolean quorum, List<Replica> replicas) {
+record BucketStatus(String name, Optional<String> leader, boolean quorum, boolean replicating, List<Replica> replicas) {
     record Replica(String name, boolean offline, boolean current, long lag) {}
 
     /** Returns the buckets as that node sees them; an empty list when it shows none. */
@@ -27,6 +27,7 @@ record BucketStatus(String name, Optional<String> leader, boolean quorum, List<R
                 json.requiredString("name"),
                 json.string("leader"),
                 json.requiredBoolean("quorum"),
+                json.requiredBoolean("replicating"),
                 json.objects("replicas").stream()
                         .map(replica -> new Replica(
                                 replica.requiredString("name"),
@@ -38,6 +39,7 @@ record BucketStatus(String name, Optional<String> leader, boolean quorum, List<R
 
     boolean isWhole(int count) {
         return quorum
+                && !replicating
                 && leader.isPresent()
                 && replicas.size() == count
                 && replicas.stream().allMatch(replica -> replica.current() && !replica.offline());

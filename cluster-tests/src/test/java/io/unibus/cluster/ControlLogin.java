@@ -44,6 +44,11 @@ final class ControlLogin implements AuthHandler {
         return to(address, clusterKey, "HISTORY");
     }
 
+    /** Connects to the system account, in which each server reports on itself. */
+    static Connection toSystem(String address, Path clusterKey) {
+        return to(address, clusterKey, "SYS");
+    }
+
     private static Connection to(String address, Path clusterKey, String account) {
         try {
             String line = Files.readString(clusterKey).strip();

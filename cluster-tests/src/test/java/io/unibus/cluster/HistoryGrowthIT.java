@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
+import io.nats.client.Message;
+import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.Replica;
 import io.nats.client.api.StreamInfo;
+import io.nats.client.support.JsonParser;
+import io.nats.client.support.JsonValueUtils;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
@@ -25,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -69,7 +74,10 @@ final class HistoryGrowthIT {
         }
         cluster.awaitReplicas(3);
         Await.until("the histories to have three replicas", LIMIT, () -> replicas(room) == 3 && replicas(other) == 3);
-        Await.until("all replicas to be current", LIMIT, () -> isCurrent(room));
+        Await.until(
+                "all servers to have the histories",
+                LIMIT,
+                () -> isEverywhere(room, MESSAGES) && isEverywhere(other, 0));
         assertThat(create("team.c"))
                 .satisfies(made -> assertThat(replicas(made)).isEqualTo(3));
         publish(1, room, other, MESSAGES, 2 * MESSAGES);
@@ -156,11 +164,44 @@ final class HistoryGrowthIT {
         return info(room).map(info -> info.getConfiguration().getReplicas()).orElse(0);
     }
 
-    private boolean isCurrent(Room room) {
-        return info(room)
-                .map(info -> info.getClusterInfo().getReplicas()) // null while there are none
-                .filter(replicas -> replicas.stream().allMatch(Replica::isCurrent))
-                .isPresent();
+    /**
+     * Returns whether the history is whole on all three servers. The leader's word is not enough: it calls a new follower
+     * current before that has begun to fetch the messages.
+     */
+    private boolean isEverywhere(Room room, int messages) {
+        List<Replica> followers = info(room)
+                .map(StreamInfo::getClusterInfo)
+                .filter(group -> group.getLeader() != null)
+                .map(ClusterInfo::getReplicas) // null while there are none
+                .orElse(List.of());
+        return followers.size() == 2
+                && followers.stream().allMatch(Replica::isCurrent)
+                && cluster.nodes().stream()
+                        .allMatch(node -> messagesOn(node, room).equals(Optional.of((long) messages)));
+    }
+
+    /** Returns the number of messages in the replica of a node, as its own server reports it. */
+    private Optional<Long> messagesOn(ClusterNode node, Room room) {
+        Connection system = ControlLogin.toSystem(node.nats(), cluster.key());
+        try {
+            Message answer = system.request(
+                    "$SYS.REQ.SERVER." + system.getServerInfo().getServerId() + ".JSZ",
+                    "{\"account\":\"HISTORY\",\"streams\":true}".getBytes(StandardCharsets.UTF_8),
+                    Duration.ofSeconds(2));
+            return Stream.ofNullable(answer)
+                    .map(report -> JsonValueUtils.readObject(JsonParser.parseUnchecked(report.getData()), "data"))
+                    .flatMap(data -> JsonValueUtils.readArray(data, "account_details").stream())
+                    .flatMap(account -> JsonValueUtils.readArray(account, "stream_detail").stream())
+                    .filter(stream ->
+                            BusSubjects.historyStream(room.roomId()).equals(JsonValueUtils.readString(stream, "name")))
+                    .map(stream -> JsonValueUtils.readLong(JsonValueUtils.readObject(stream, "state"), "messages", 0))
+                    .findFirst();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new AssertionError(e);
+        } finally {
+            close(system);
+        }
     }
 
     private Optional<StreamInfo> info(Room room) {

@@ -42,8 +42,8 @@ public record ClusterState(
         int tolerance,
         List<BucketState> buckets,
         List<String> degraded) {
-    /** The lag from which a replica counts as catching up. Under load a smaller one is normal. */
-    private static final long CATCH_UP_LAG = 1_000;
+    /** The difference of sequences from which a replica counts as behind. Servers answer at different moments. */
+    private static final long SIGNIFICANT_GAP = 1_000;
 
     public ClusterState {
         servers = List.copyOf(servers);
@@ -78,9 +78,12 @@ public record ClusterState(
             return replicas.stream().filter(ReplicaState::current).count();
         }
 
-        /** Returns the number of replicas that can fail without loss of the quorum; negative without a quorum. */
+        /**
+         * Returns the number of replicas that can fail without loss of the quorum; negative without a quorum. A replica that
+         * still fetches records does not count: it acknowledges writes, but may block an election.
+         */
         int tolerance() {
-            return (int) current() - Quorum.majority(configured);
+            return (int) replicas.stream().filter(ReplicaState::keepsUp).count() - Quorum.majority(configured);
         }
     }
 
@@ -94,8 +97,9 @@ public record ClusterState(
      */
     public record ReplicaState(
             String server, boolean leader, boolean current, boolean offline, long lag, Optional<Long> lastSequence) {
+        /** Returns whether the replica is present, and is not fetching records that it has missed. */
         boolean keepsUp() {
-            return current && lag < CATCH_UP_LAG;
+            return current && lag == 0;
         }
     }
 
@@ -210,12 +214,13 @@ public record ClusterState(
 
     /**
      * Returns by how many entries a follower is behind. One that got a Raft snapshot has no lag in the log while it still
-     * fetches the records. A small difference of sequences means nothing, since servers answer at different moments.
+     * fetches the records. So its last sequence counts too, if it is empty or far behind.
      */
     private static long lag(ReplicaReport follower, StreamReport leader, Optional<Long> lastSequence) {
-        long missing =
-                lastSequence.map(own -> leader.digest().lastSequence() - own).orElse(0L);
-        return missing < CATCH_UP_LAG ? follower.lag() : Math.max(follower.lag(), missing);
+        return lastSequence
+                .filter(own -> own == 0 || leader.digest().lastSequence() - own >= SIGNIFICANT_GAP)
+                .map(own -> Math.max(follower.lag(), leader.digest().lastSequence() - own))
+                .orElse(follower.lag());
     }
 
     /** Returns the state of a bucket on a server without a cluster, where streams have no leader. */

@@ -118,6 +118,15 @@ class ClusterStateTest {
         assertThat(state.buckets().get(0).replicas())
                 .extracting(ClusterState.ReplicaState::lag)
                 .containsExactly(0L, 0L, 5_000L);
+        assertThat(state.tolerance()).isZero();
+    }
+
+    @Test
+    void emptyReplicaOfASmallBucketIsBehind() {
+        digests.put("n3", new StreamReport.Digest(0, 0, 0, 0, 0, 0));
+        ClusterState state = state(3, "n1", "n2", "n3");
+        assertThat(state.buckets()).allMatch(bucket -> bucket.quorum() && bucket.replicating());
+        assertThat(state.tolerance()).isZero();
     }
 
     private static boolean isReplicating(ClusterState state) {
