@@ -47,7 +47,11 @@ final class ReplicaTakeover {
                 JsonObject cluster = JsonObject.parse(status.get())
                         .object("cluster")
                         .orElseThrow(() -> new MalformedException("status", "it shows no cluster"));
-                if (update(cluster)) {
+                List<JsonObject> buckets = cluster.objects("buckets");
+                buckets.stream()
+                        .filter(this::isTakenOver)
+                        .forEach(bucket -> takenOver.add(bucket.requiredString("name")));
+                if (takenOver.size() == buckets.size() && !predatesRemoval(cluster)) {
                     return cluster;
                 }
                 obstacle = String.join("; ", cluster.strings("problems"));
@@ -62,17 +66,14 @@ final class ReplicaTakeover {
         }
     }
 
-    /** Notes the buckets that have been taken over, and returns whether all are and the status is newer than the removal. */
-    private boolean update(JsonObject cluster) {
-        List<JsonObject> buckets = cluster.objects("buckets");
-        buckets.stream()
-                .filter(bucket -> bucket.requiredBoolean("quorum")
-                        && !bucket.requiredBoolean("replicating")
-                        && bucket.objects("replicas").stream().noneMatch(this::isRemoved))
-                .forEach(bucket -> takenOver.add(bucket.requiredString("name")));
-        boolean isMissed =
-                cluster.objects("nodes").stream().anyMatch(node -> isRemoved(node) && !node.requiredBoolean("alive"));
-        return takenOver.size() == buckets.size() && !isMissed;
+    private boolean isTakenOver(JsonObject bucket) {
+        return bucket.requiredBoolean("quorum")
+                && !bucket.requiredBoolean("replicating")
+                && bucket.objects("replicas").stream().noneMatch(this::isRemoved);
+    }
+
+    private boolean predatesRemoval(JsonObject cluster) {
+        return cluster.objects("nodes").stream().anyMatch(node -> isRemoved(node) && !node.requiredBoolean("alive"));
     }
 
     private boolean isRemoved(JsonObject named) {
