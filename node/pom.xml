@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.unibus</groupId>
     <artifactId>unibus-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.2.0</version>
   </parent>
   <artifactId>unibus-node</artifactId>
   <name>unibus node</name>
@@ -124,6 +124,10 @@
         <targetPath>io/unibus/node/host</targetPath>
         <filtering>true</filtering>
       </resource>
+      <resource>
+        <directory>${project.build.directory}/commit</directory>
+        <targetPath>io/unibus/node/host</targetPath>
+      </resource>
     </resources>
     <plugins>
       <plugin>
@@ -212,6 +216,17 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <id>commit</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${project.basedir}/../dev/print-commit</executable>
+              <outputFile>${project.build.directory}/commit/commit.txt</outputFile>
+            </configuration>
+          </execution>
           <execution>
             <!-- After the shade plugin, which comes before in this file. -->
             <id>upgrade-classes</id>

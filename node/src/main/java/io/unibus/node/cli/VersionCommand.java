@@ -28,6 +28,7 @@ final class VersionCommand extends BaseCommand {
                 out(),
                 fields -> {
                     fields.field("unibus", Version.current());
+                    Version.commit().ifPresent(commit -> fields.field("commit", commit));
                     fields.field("nats_server", NatsBinary.bundled().version());
                     fields.field("java", Runtime.version().toString());
                     if (verbose) {
@@ -56,7 +57,8 @@ final class VersionCommand extends BaseCommand {
 
     private static String line() {
         return "unibus " + Version.current() + " (nats-server "
-                + NatsBinary.bundled().version() + ", Java " + Runtime.version() + ")";
+                + NatsBinary.bundled().version() + ", Java " + Runtime.version()
+                + Version.commit().map(commit -> ", commit " + commit).orElse("") + ")";
     }
 
     /** Provides the output of {@code unibus --version}. */

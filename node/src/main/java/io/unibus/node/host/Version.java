@@ -3,9 +3,11 @@ package io.unibus.node.host;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.Properties;
 
-/** The version of this program, written into the jar by the build. */
+/** The version and the commit of this program, written into the jar by the build. */
 public final class Version {
     private Version() {}
 
@@ -20,5 +22,15 @@ public final class Version {
             throw new UncheckedIOException(e);
         }
         return properties.getProperty("version", "unknown");
+    }
+
+    /** Returns the first twelve digits of the commit, or nothing when the build could not tell it. */
+    public static Optional<String> commit() {
+        try (InputStream in = Version.class.getResourceAsStream("commit.txt")) {
+            String commit = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.US_ASCII).strip();
+            return commit.isEmpty() ? Optional.empty() : Optional.of(commit);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.unibus.embeddednats.NatsBinary;
+import io.unibus.node.host.Version;
 import io.unibus.protocol.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -179,6 +180,7 @@ class CliTest {
         assertThat(json.requiredString("unibus")).isNotEmpty();
         assertThat(json.requiredString("nats_server")).isNotEmpty();
         assertThat(json.requiredString("java")).isNotEmpty();
+        assertThat(json.string("commit")).isEqualTo(Version.commit());
         json.refuseUnknownFields();
     }
 
