@@ -10,9 +10,14 @@ info:
     Rooms, their members and sealed keys, and the allowlist of users, over HTTP and JSON.
 
     **Form.** Bodies are JSON in UTF-8 with snake_case names; the node reads them as JSON whatever `Content-Type` says.
-    Times are RFC 3339 in UTC, to the millisecond. Binary values are base64url without padding. An unknown or duplicate
-    field is refused, and so is a value of the wrong type; a field that is `null` counts as absent. Requests may have endpoints
-    in lower or upper case, answers have them in upper case.
+    Times are RFC 3339 in UTC, to the millisecond. Binary values are base64url without padding. In a request, an unknown or
+    duplicate field is refused, and so is a value of the wrong type; a field that is `null` counts as absent. Requests may have
+    endpoints in lower or upper case, answers have them in upper case.
+
+    **Levels.** Clients should ignore unknown fields of answers. For those that do not, a field marked `x-api-level: N` is sent only
+    if the request has the header `Unibus-Api-Level` with N or more. This holds for every route, and for problems. Level 1, the
+    default, has the fields of unibus 0.1, and level 2 those of 0.2. A node answers a level above its own with the fields that it
+    has, and a value that is not a whole number from 1 on with 400 `http-400`.
 
     **Limits.** The head of a request has at most 16 KiB, 64 fields and 32 parameters (400 `http-400`) and arrives within 10 s,
     otherwise the connection is closed without an answer. A body has at most 1 MiB (413 `body-too-large`) and arrives within 10 s (408
@@ -444,6 +449,7 @@ paths:
               schema: { type: string, format: binary }
             application/x-ndjson:
               schema: { type: string }
+              x-line-schema: { $ref: "#/components/schemas/HistoryRecord" }
               example: '{"sequence":17,"time":"2026-11-28T12:00:00.123Z","id":"c0ffee","data":"aGVsbG8"}'
         "400": { $ref: "#/components/responses/MalformedParameter" }
         "401": { $ref: "#/components/responses/CallerUnknown" }
@@ -863,6 +869,8 @@ paths:
       summary: The state of the node
       description: Needs no authentication from the host itself; from other hosts only for admins.
       security: [{}, { callerByName: [] }]
+      parameters:
+        - $ref: "#/components/parameters/ApiLevel"
       responses:
         "200":
           description: The state.
@@ -946,6 +954,11 @@ components:
       required: true
       description: In lower or upper case.
       schema: { $ref: "#/components/schemas/EndpointGiven" }
+    ApiLevel:
+      name: Unibus-Api-Level
+      in: header
+      description: The highest `x-api-level` of the fields that the answer may have.
+      schema: { type: integer, minimum: 1, default: 1 }
     PageLimit:
       name: limit
       in: query
@@ -1106,6 +1119,16 @@ components:
         more:
           type: boolean
           description: Whether the chain has more links after the last of these.
+    HistoryRecord:
+      type: object
+      description: A line of a history in JSON lines.
+      additionalProperties: false
+      required: [sequence, time, data]
+      properties:
+        sequence: { type: integer, format: int64, minimum: 1 }
+        time: { $ref: "#/components/schemas/Time" }
+        id: { type: string, description: "The `Nats-Msg-Id` of the message, if it had one." }
+        data: { type: string, contentEncoding: base64url, description: "The message, base64url without padding." }
     Link:
       type: string
       minLength: 2
@@ -1261,6 +1284,7 @@ components:
       properties:
         name: { type: string }
         version: { type: string }
+        commit: { type: string, x-api-level: 2, description: The commit that the node was built from; missing if its build could not tell. }
         pid: { type: integer, minimum: 1 }
         started_at: { $ref: "#/components/schemas/Time" }
         data_dir: { type: string, description: The data directory. }

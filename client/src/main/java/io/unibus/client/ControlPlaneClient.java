@@ -256,7 +256,7 @@ public final class ControlPlaneClient {
     }
 
     private static <T> T one(byte[] json, Function<JsonObject, T> codec) {
-        return read(() -> codec.apply(JsonObject.parse(json)));
+        return read(() -> codec.apply(JsonObject.parseAnswer(json)));
     }
 
     /** Reads all pages of a list, following the header {@code Link} of each page. */

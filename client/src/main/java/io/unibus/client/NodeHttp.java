@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.protocol.ApiLevel;
+import io.unibus.protocol.Headers;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -144,7 +146,8 @@ final class NodeHttp {
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
                 .timeout(requestTimeout)
                 .method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
-                .header("Accept", mediaType + ", application/problem+json");
+                .header("Accept", mediaType + ", application/problem+json")
+                .header(Headers.API_LEVEL, String.valueOf(ApiLevel.latest().number()));
         if (body.length > 0) {
             request.header("Content-Type", JSON);
         }

@@ -35,7 +35,7 @@ record Problem(
     static Problem read(int status, String contentType, byte[] body) {
         if (isProblemJson(contentType)) {
             try {
-                return fromJson(status, JsonObject.parse(body));
+                return fromJson(status, JsonObject.parseAnswer(body));
             } catch (MalformedException e) {
                 return foreign(status, body);
             }

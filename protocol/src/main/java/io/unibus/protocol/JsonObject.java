@@ -14,47 +14,50 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A JSON object that is read strictly: duplicate fields, wrong types and trailing text are refused, and unknown fields
- * by {@link #refuseUnknownFields}. A field that is {@code null} counts as absent. Not thread-safe.
+ * by {@link #refuseUnknownFields}, except in answers. A field that is {@code null} counts as absent. Not thread-safe.
  *
  * <p>All failures are {@link MalformedException}s of the kind {@code json}, whose message names the field.
  */
 public final class JsonObject {
-    /** The limit for requests. The largest ones are lists of endpoints, and a body of 1 MiB holds fewer of these. */
-    private static final int MAX_VALUES = 20_000;
-
-    /**
-     * The limit for answers. The 8 MiB that a client accepts hold fewer values, since the shortest records take 12
-     * bytes for each.
-     */
-    private static final int MAX_VALUES_OF_ARRAY = 1024 * 1024;
-
     private static final int MAX_REASON_LENGTH = 500;
 
+    private final JsonOrigin origin;
     private final String path;
     private final Map<String, Object> fields;
     private final Set<String> readFields = new LinkedHashSet<>();
 
-    private JsonObject(String path, Map<String, Object> fields) {
+    private JsonObject(JsonOrigin origin, String path, Map<String, Object> fields) {
+        this.origin = origin;
         this.path = path;
         this.fields = fields;
     }
 
     /** Parses UTF-8 bytes that hold exactly one JSON object of at most 20,000 values. */
     public static JsonObject parse(byte[] utf8) {
-        return new JsonObject("", asObject("the body", JsonTree.read(utf8, MAX_VALUES)));
+        return parse(utf8, JsonOrigin.RECORD);
     }
 
     /**
-     * Parses UTF-8 bytes that hold exactly one JSON array of objects. For answers, which may have far more values than
-     * requests.
+     * Parses the answer of a node that holds exactly one JSON object. Unknown fields are ignored at any depth, since a
+     * newer node may send more.
      */
+    public static JsonObject parseAnswer(byte[] utf8) {
+        return parse(utf8, JsonOrigin.ANSWER);
+    }
+
+    private static JsonObject parse(byte[] utf8, JsonOrigin origin) {
+        return new JsonObject(origin, "", asObject("the body", JsonTree.read(utf8, origin)));
+    }
+
+    /** Parses the answer of a node that holds exactly one JSON array of objects, like {@link #parseAnswer}. */
     public static List<JsonObject> parseArray(byte[] utf8) {
-        if (!(JsonTree.read(utf8, MAX_VALUES_OF_ARRAY) instanceof List<?> items)) {
+        if (!(JsonTree.read(utf8, JsonOrigin.ANSWER) instanceof List<?> items)) {
             throw malformed("the body must be a JSON array");
         }
         List<JsonObject> objects = new ArrayList<>();
         for (Object item : items) {
-            objects.add(new JsonObject("[" + objects.size() + "].", asObject("[" + objects.size() + "]", item)));
+            String place = "[" + objects.size() + "]";
+            objects.add(new JsonObject(JsonOrigin.ANSWER, place + ".", asObject(place, item)));
         }
         return objects;
     }
@@ -109,7 +112,8 @@ public final class JsonObject {
     }
 
     public Optional<JsonObject> object(String name) {
-        return field(name).map(value -> new JsonObject(path + name + ".", asObject("field " + path + name, value)));
+        return field(name)
+                .map(value -> new JsonObject(origin, path + name + ".", asObject("field " + path + name, value)));
     }
 
     /** Returns an array whose items are all objects; empty when absent. */
@@ -121,7 +125,7 @@ public final class JsonObject {
         List<JsonObject> objects = new ArrayList<>();
         for (Object item : items) {
             String place = path + name + "[" + objects.size() + "]";
-            objects.add(new JsonObject(place + ".", asObject("field " + place, item)));
+            objects.add(new JsonObject(origin, place + ".", asObject("field " + place, item)));
         }
         return objects;
     }
@@ -151,9 +155,12 @@ public final class JsonObject {
         return strings;
     }
 
-    /** Throws when the object has a field that was never read. Call it after reading all known fields. */
+    /**
+     * Throws when the object has a field that was never read, unless it is part of an answer. Call it after reading all
+     * known fields.
+     */
     public void refuseUnknownFields() {
-        if (!readFields.containsAll(fields.keySet())) {
+        if (origin != JsonOrigin.ANSWER && !readFields.containsAll(fields.keySet())) {
             Set<String> unknown = new TreeSet<>(fields.keySet());
             unknown.removeAll(readFields);
             throw malformed("unknown field " + path + String.join(", " + path, unknown) + "; known are "

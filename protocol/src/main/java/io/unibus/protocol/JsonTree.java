@@ -1,13 +1,9 @@
 package io.unibus.protocol;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -25,20 +21,6 @@ import org.jspecify.annotations.Nullable;
  * because the result can be many times as large as the text. Used once, by one thread.
  */
 final class JsonTree {
-    /**
-     * The limit for nesting. The deepest record is the status of a cluster: an object with an object of buckets, each
-     * with a list of replicas.
-     */
-    private static final int MAX_NESTING = 6;
-
-    /** Does not cache field names between texts: most of them are endpoints, which the sender chooses. */
-    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(MAX_NESTING).build())
-            .build();
-
     private final JsonParser parser;
     private final int maxValues;
     private int values;
@@ -48,17 +30,13 @@ final class JsonTree {
         this.maxValues = maxValues;
     }
 
-    /**
-     * Parses UTF-8 bytes that hold exactly one JSON value.
-     *
-     * @param maxValues the maximum number of values, objects and arrays included
-     */
-    static @Nullable Object read(byte[] utf8, int maxValues) {
-        try (JsonParser parser = openParser(utf8)) {
+    /** Parses UTF-8 bytes that hold exactly one JSON value. */
+    static @Nullable Object read(byte[] utf8, JsonOrigin origin) {
+        try (JsonParser parser = openParser(utf8, origin)) {
             if (parser.nextToken() == null) {
                 throw JsonObject.malformed("the body is empty; it must be JSON");
             }
-            Object value = new JsonTree(parser, maxValues).value();
+            Object value = new JsonTree(parser, origin.maxValues).value();
             if (parser.nextToken() != null) {
                 throw JsonObject.malformed("there is more text after the end of the JSON value");
             }
@@ -76,9 +54,9 @@ final class JsonTree {
      * Creates a parser over strictly decoded text. The parser's own decoder guesses the encoding, and accepts overlong
      * forms and surrogates as UTF-8.
      */
-    private static JsonParser openParser(byte[] utf8) throws IOException {
+    private static JsonParser openParser(byte[] utf8, JsonOrigin origin) throws IOException {
         CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8));
-        return FACTORY.createParser(text.array(), text.arrayOffset(), text.length());
+        return origin.factory.createParser(text.array(), text.arrayOffset(), text.length());
     }
 
     /** Returns the location of a fault as text; empty when it has none, as when a limit was exceeded. */

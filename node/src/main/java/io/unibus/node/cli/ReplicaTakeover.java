@@ -44,7 +44,7 @@ final class ReplicaTakeover {
         while (true) {
             String obstacle;
             try {
-                JsonObject cluster = JsonObject.parse(status.get())
+                JsonObject cluster = JsonObject.parseAnswer(status.get())
                         .object("cluster")
                         .orElseThrow(() -> new MalformedException("status", "it shows no cluster"));
                 List<JsonObject> buckets = cluster.objects("buckets");

@@ -77,7 +77,7 @@ final class StatusCommand extends BaseCommand implements Callable<Integer> {
 
     private static JsonObject parse(URI asked, byte[] answer) {
         try {
-            return JsonObject.parse(answer);
+            return JsonObject.parseAnswer(answer);
         } catch (MalformedException e) {
             throw new FatalException(
                     ExitCode.UNEXPECTED, asked + " does not answer like a unibus node: is the address right?", e);

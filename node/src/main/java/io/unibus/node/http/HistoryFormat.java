@@ -2,6 +2,7 @@ package io.unibus.node.http;
 
 import io.unibus.node.history.HistoryPage;
 import io.unibus.node.history.HistoryRecord;
+import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -20,7 +21,7 @@ enum HistoryFormat {
      */
     BINARY("application/vnd.unibus.history") {
         @Override
-        void write(HistoryRecord record, ByteArrayOutputStream out) {
+        void write(HistoryRecord record, ApiLevel level, ByteArrayOutputStream out) {
             byte[] id = record.id().orElse("").getBytes(StandardCharsets.US_ASCII);
             out.writeBytes(ByteBuffer.allocate(HEADER_BYTES + id.length)
                     .putLong(record.sequence())
@@ -35,8 +36,8 @@ enum HistoryFormat {
     /** One JSON object per line. */
     JSON_LINES("application/x-ndjson") {
         @Override
-        void write(HistoryRecord record, ByteArrayOutputStream out) {
-            out.writeBytes(JsonWriter.object(json -> {
+        void write(HistoryRecord record, ApiLevel level, ByteArrayOutputStream out) {
+            out.writeBytes(JsonWriter.object(level, json -> {
                 json.field("sequence", record.sequence());
                 json.field("time", record.time());
                 record.id().ifPresent(id -> json.field("id", id));
@@ -67,18 +68,22 @@ enum HistoryFormat {
         return accepted.contains(JSON_LINES.mediaType) ? JSON_LINES : BINARY;
     }
 
-    abstract void write(HistoryRecord record, ByteArrayOutputStream out);
+    abstract void write(HistoryRecord record, ApiLevel level, ByteArrayOutputStream out);
 
     HttpAnswer answer(HistoryPage page) {
-        long data = page.records().stream()
-                .mapToLong(record -> record.data().length + ESTIMATED_OVERHEAD)
-                .sum();
-        ByteArrayOutputStream out = new ByteArrayOutputStream((int) data);
-        page.records().forEach(record -> write(record, out));
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(FIRST, String.valueOf(page.range().first()));
         headers.put(LAST, String.valueOf(page.range().last()));
         headers.put(THROUGH, String.valueOf(page.through()));
-        return new HttpAnswer(200, mediaType, out.toByteArray(), headers);
+        return new HttpAnswer(200, mediaType, level -> bytes(page, level), headers);
+    }
+
+    private byte[] bytes(HistoryPage page, ApiLevel level) {
+        long data = page.records().stream()
+                .mapToLong(record -> record.data().length + ESTIMATED_OVERHEAD)
+                .sum();
+        ByteArrayOutputStream out = new ByteArrayOutputStream((int) data);
+        page.records().forEach(record -> write(record, level, out));
+        return out.toByteArray();
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.node.http;
 
+import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -9,25 +10,36 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The answer of a route: status, media type, body and further header fields. */
-@SuppressWarnings("ArrayRecordComponent") // never compared
-record HttpAnswer(int status, String mediaType, byte[] body, Map<String, String> headers) {
+record HttpAnswer(int status, String mediaType, Body body, Map<String, String> headers) {
     static final String JSON = "application/json";
     static final String PROBLEM = "application/problem+json";
 
+    /** The body of an answer, whose fields depend on the API level of the request. */
+    interface Body {
+        byte[] bytes(ApiLevel level);
+    }
+
     static HttpAnswer json(int status, Consumer<JsonWriter> fields) {
-        return new HttpAnswer(status, JSON, JsonWriter.object(fields), Map.of());
+        return new HttpAnswer(status, JSON, level -> JsonWriter.object(level, fields), Map.of());
     }
 
     static <T> HttpAnswer jsonArray(Collection<T> items, BiConsumer<T, JsonWriter> fields) {
-        return new HttpAnswer(200, JSON, JsonWriter.array(items, fields), Map.of());
+        return new HttpAnswer(200, JSON, level -> JsonWriter.array(level, items, fields), Map.of());
     }
 
     static HttpAnswer noContent() {
-        return new HttpAnswer(204, "", new byte[0], Map.of());
+        return new HttpAnswer(204, "", level -> new byte[0], Map.of());
     }
 
     static HttpAnswer text(String mediaType, String body) {
-        return new HttpAnswer(200, mediaType + "; charset=utf-8", body.getBytes(StandardCharsets.UTF_8), Map.of());
+        return new HttpAnswer(
+                200, mediaType + "; charset=utf-8", level -> body.getBytes(StandardCharsets.UTF_8), Map.of());
+    }
+
+    /** Writes the body now, on the calling thread, and returns an answer that only has to be sent. */
+    HttpAnswer writtenFor(ApiLevel level) {
+        byte[] bytes = body.bytes(level);
+        return new HttpAnswer(status, mediaType, any -> bytes, headers);
     }
 
     HttpAnswer withHeader(String name, String value) {

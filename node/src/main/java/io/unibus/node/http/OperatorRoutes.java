@@ -8,7 +8,9 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.host.NodeInfo;
+import io.unibus.node.host.Version;
 import io.unibus.node.tls.NodeTls;
+import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
@@ -91,6 +93,7 @@ final class OperatorRoutes {
             json.object("node", node -> {
                 node.field("name", info.name());
                 node.field("version", info.version());
+                node.since(ApiLevel.V2, later -> Version.commit().ifPresent(commit -> later.field("commit", commit)));
                 node.field("pid", info.pid());
                 node.field("started_at", info.startedAt());
                 node.field("data_dir", config.dataDir().toString());

@@ -2,6 +2,7 @@ package io.unibus.node.http;
 
 import io.undertow.util.StatusCodes;
 import io.unibus.protocol.JsonWriter;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -16,8 +17,8 @@ record Problem(int status, String code, String detail, Consumer<JsonWriter> fact
     }
 
     HttpAnswer answer() {
-        HttpAnswer answer =
-                new HttpAnswer(status, HttpAnswer.PROBLEM, JsonWriter.object(this::writeFields), java.util.Map.of());
+        HttpAnswer answer = new HttpAnswer(
+                status, HttpAnswer.PROBLEM, level -> JsonWriter.object(level, this::writeFields), Map.of());
         return switch (status) {
             case 401 -> answer.withHeader("WWW-Authenticate", "Unibus-Endpoint");
             case 429 -> answer.withHeader("Retry-After", "60");

@@ -93,6 +93,10 @@ final class RequestDispatcher implements HttpHandler {
             send(exchange, CONTENT_CODED.answer().withHeader("Accept-Encoding", "identity"), limits);
             return;
         }
+        if (ApiLevelHeader.read(exchange).isEmpty()) {
+            send(exchange, ApiLevelHeader.MALFORMED.answer(), limits);
+            return;
+        }
         Map<String, String> parameters = match.get().parameters();
         BodyReader.read(
                 exchange,
@@ -169,9 +173,9 @@ final class RequestDispatcher implements HttpHandler {
 
     /** Sends an answer. What the client has not taken at once is limited by {@link UnsentAnswers}. */
     private void sendCounted(HttpServerExchange exchange, HttpAnswer answer) {
-        send(exchange, answer, limits);
+        int length = send(exchange, answer, limits);
         if (!exchange.isComplete()) { // Undertow writes the rest after this handler has returned
-            unsent.add(exchange, answer.body().length);
+            unsent.add(exchange, length);
         }
     }
 
@@ -192,7 +196,7 @@ final class RequestDispatcher implements HttpHandler {
     /** Returns the answer; empty if a worker thread must find it, because that would block. */
     private Optional<HttpAnswer> answerWithoutBlocking(Route route, RouteRequest request) {
         try {
-            return NonBlockingReads.run(() -> route.handler().answer(request));
+            return NonBlockingReads.run(() -> route.handler().answer(request).writtenFor(request.level()));
         } catch (RuntimeException | Error e) {
             return Optional.of(failure(route, e));
         }
@@ -200,7 +204,7 @@ final class RequestDispatcher implements HttpHandler {
 
     private HttpAnswer answer(Route route, RouteRequest request) {
         try {
-            return route.handler().answer(request);
+            return route.handler().answer(request).writtenFor(request.level());
         } catch (RuntimeException | Error e) {
             return failure(route, e);
         }
@@ -217,7 +221,9 @@ final class RequestDispatcher implements HttpHandler {
         return ProblemMapper.of(e, route.toString()).answer();
     }
 
-    static void send(HttpServerExchange exchange, HttpAnswer answer, HttpLimits limits) {
+    /** Sends an answer with the fields of the request's API level, and returns the length of its body. */
+    static int send(HttpServerExchange exchange, HttpAnswer answer, HttpLimits limits) {
+        byte[] body = answer.body().bytes(ApiLevelHeader.ofAnswer(exchange));
         exchange.setStatusCode(answer.status());
         exchange.setReasonPhrase(Problem.title(answer.status()));
         exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
@@ -226,14 +232,13 @@ final class RequestDispatcher implements HttpHandler {
         if (!answer.mediaType().isEmpty()) {
             exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, answer.mediaType());
         }
-        if (answer.body().length == 0) {
+        if (body.length == 0) {
             exchange.endExchange();
-            return;
-        }
-        if (exchange.isRequestComplete()) {
-            exchange.getResponseSender().send(ByteBuffer.wrap(answer.body()));
+        } else if (exchange.isRequestComplete()) {
+            exchange.getResponseSender().send(ByteBuffer.wrap(body));
         } else {
-            RequestDrain.sendBefore(exchange, answer.body(), limits);
+            RequestDrain.sendBefore(exchange, body, limits);
         }
+        return body.length;
     }
 }

@@ -1,6 +1,7 @@
 package io.unibus.node.http;
 
 import io.undertow.server.HttpServerExchange;
+import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.ContentDigest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
@@ -82,6 +83,10 @@ final class RouteRequest {
 
     JsonObject json() {
         return JsonObject.parse(body);
+    }
+
+    ApiLevel level() {
+        return ApiLevelHeader.ofAnswer(exchange);
     }
 
     Optional<String> query(String name) {

@@ -1,0 +1,46 @@
+package io.unibus.protocol;
+
+import java.util.regex.Pattern;
+
+/**
+ * The set of fields in answers that a client understands, which it names in the header {@value Headers#API_LEVEL}. A
+ * node leaves out the fields of higher levels, since clients of 0.1 refuse fields that they do not know.
+ *
+ * @see JsonWriter#since
+ */
+public enum ApiLevel {
+    /** The fields of 0.1, and the level of a request without the header. */
+    V1(1),
+    /** The fields of 0.2. */
+    V2(2);
+
+    private static final Pattern FORM = Pattern.compile("[1-9][0-9]{0,8}");
+
+    private final int number;
+
+    ApiLevel(int number) {
+        this.number = number;
+    }
+
+    /** Returns the highest level of this version. */
+    public static ApiLevel latest() {
+        return V2;
+    }
+
+    /**
+     * Parses the value of the header. A level that this version does not know yet counts as its latest.
+     *
+     * @throws MalformedException when it is not a whole number from 1 on
+     */
+    public static ApiLevel parse(String text) {
+        if (!FORM.matcher(text).matches()) {
+            throw new MalformedException("api-level", "an API level is a whole number, 1 or more");
+        }
+        return values()[Math.min(Integer.parseInt(text), latest().number()) - 1];
+    }
+
+    /** Returns the value of the header for this level. */
+    public int number() {
+        return number;
+    }
+}
