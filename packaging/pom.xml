@@ -159,7 +159,15 @@
                     <path>${project.basedir}/../NOTICE</path>
                     <path>${project.basedir}/../CHANGELOG.md</path>
                     <path>${project.basedir}/../docs/configuration.md</path>
-                    <path>${project.basedir}/../docs/operations.md</path>
+                    <path>${project.basedir}/../docs/install.md</path>
+                    <path>${project.basedir}/../docs/cluster.md</path>
+                    <path>${project.basedir}/../docs/backup.md</path>
+                    <path>${project.basedir}/../docs/histories.md</path>
+                    <path>${project.basedir}/../docs/monitoring.md</path>
+                    <path>${project.basedir}/../docs/troubleshooting.md</path>
+                    <path>${project.basedir}/../docs/tls.md</path>
+                    <path>${project.basedir}/../docs/limits.md</path>
+                    <path>${project.basedir}/../docs/compatibility.md</path>
                     <path>${project.basedir}/../docs/security.md</path>
                     <path>${project.basedir}/../docs/operations/alerts.yaml</path>
                   </paths>

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Signed requests through real reverse proxies, set up with the lines that the operator's page names. */
+/** Signed requests through real reverse proxies, set up with the lines of {@code docs/tls.md}. */
 @Tag("long")
 final class ProxyIT {
     private static final String NAME = "bus.example";
@@ -200,7 +200,7 @@ final class ProxyIT {
     }
 
     private static String documentedLines(Proxy kind) throws IOException {
-        String page = Files.readString(Unibus.root().resolve(Path.of("docs", "operations.md")));
+        String page = Files.readString(Unibus.root().resolve(Path.of("docs", "tls.md")));
         Matcher block = Pattern.compile("```" + kind.language + "\n(.*?)```", Pattern.DOTALL)
                 .matcher(page);
         assertThat(block.find()).as("lines for %s on the page", kind).isTrue();

@@ -310,7 +310,7 @@ final class EvilBusIT {
     }
 
     @Test
-    @Threat("call something headers that stops a client's connection, or names a place in the history")
+    @Threat("send malformed headers that break a client's connection, or name a place in the history")
     void headersOfNoFormStopNothing() throws Exception {
         BusPacket heard = scene.lastHeard();
         for (String headers :

@@ -102,7 +102,7 @@ final class EvilHistoryIT {
     }
 
     @Test
-    @Threat("call something headers that stops a client's connection, or names a place in the history")
+    @Threat("send malformed headers that break a client's connection, or name a place in the history")
     void aPlaceThatAPublisherNamesDoesNotCount() throws Exception {
         bus.fromClients(packet -> List.of(
                 packet.subject().equals(written)
