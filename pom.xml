@@ -206,30 +206,6 @@
         <version>${error-prone.version}</version>
       </dependency>
 
-      <!-- Benchmarks alone: other implementations of Ed25519, measured beside BouncyCastle's. -->
-      <dependency>
-        <groupId>org.conscrypt</groupId>
-        <artifactId>conscrypt-openjdk-uber</artifactId>
-        <version>2.9.0</version>
-      </dependency>
-      <dependency>
-        <groupId>software.amazon.cryptools</groupId>
-        <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-        <version>2.5.0</version>
-        <classifier>linux-x86_64</classifier>
-      </dependency>
-      <dependency>
-        <groupId>com.google.crypto.tink</groupId>
-        <artifactId>tink</artifactId>
-        <version>1.24.0</version>
-        <exclusions>
-          <exclusion>
-            <groupId>*</groupId>
-            <artifactId>*</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-
       <!-- Tests. -->
       <dependency>
         <groupId>org.junit</groupId>

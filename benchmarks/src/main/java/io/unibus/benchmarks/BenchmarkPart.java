@@ -14,7 +14,6 @@ enum BenchmarkPart {
     ROOMS,
     MEMORY,
     ACCESS,
-    SIGNATURES,
     FRAMES,
     CLIENT,
     HISTORY;
@@ -43,7 +42,6 @@ enum BenchmarkPart {
             case ROOMS -> new RoomSizeBenchmark(run).run();
             case MEMORY -> new RoomMemoryBenchmark(run).run();
             case ACCESS -> new AccessBenchmark(run).run();
-            case SIGNATURES -> new SignatureBenchmark(run).run();
             case FRAMES -> new FrameBenchmark(run).run();
             case CLIENT -> new ClientBenchmark(run).run();
             case HISTORY -> new HistoryBenchmark(run).run();
