@@ -1,6 +1,7 @@
 package io.unibus.node.http;
 
 import io.unibus.node.cluster.NodeDirectory;
+import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.CreateRoomRequest;
@@ -17,6 +18,7 @@ import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.User;
 import io.unibus.store.Outcome;
+import io.unibus.store.RoomState;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -26,6 +28,7 @@ import javax.inject.Inject;
 final class ApiRoutes {
     private final ControlPlane control;
     private final HistoryRoute histories;
+    private final ListAnswers lists = new ListAnswers();
     private final CallerAuthenticator callers;
     private final NodeDirectory nodes;
     private final OperatorRoutes operations;
@@ -48,12 +51,7 @@ final class ApiRoutes {
                                 control.createRoom(caller, CreateRoomRequest.fromJson(request.json())),
                                 Room::writeFields,
                                 room -> "/rooms/" + room.roomId())),
-                user("GET", "/rooms", (caller, request) -> {
-                    ListPage<RoomId> page = ListPage.of(request, RoomId::new);
-                    return answer(
-                            control.rooms(caller, page.pageRequest()),
-                            found -> page.answer("/rooms", found, Room::writeFields, Room::roomId));
-                }),
+                user("GET", "/rooms", this::rooms),
                 record(
                         "/rooms/{room}",
                         (caller, request) -> answerWith(200, control.room(caller, request.room()), Room::writeFields)),
@@ -62,13 +60,7 @@ final class ApiRoutes {
                         "/rooms/{room}",
                         (caller, request) ->
                                 answer(control.deleteRoom(caller, request.room()), room -> HttpAnswer.noContent())),
-                user("GET", "/rooms/{room}/members", (caller, request) -> {
-                    ListPage<Endpoint> page = ListPage.of(request, Endpoint::parse);
-                    String path = "/rooms/" + request.room() + "/members";
-                    return answer(
-                            control.members(caller, request.room(), page.pageRequest()),
-                            found -> page.answer(path, found, Member::writeFields, Member::endpoint));
-                }),
+                user("GET", "/rooms/{room}/members", this::members),
                 user(
                         "POST",
                         "/rooms/{room}/members",
@@ -103,13 +95,7 @@ final class ApiRoutes {
                                 200,
                                 control.key(caller, request.room(), request.endpoint(), request.epoch()),
                                 RoomKey::writeFields)),
-                user("GET", "/members/{endpoint}/rooms", (caller, request) -> {
-                    ListPage<RoomId> page = ListPage.of(request, RoomId::new);
-                    String path = "/members/" + request.endpoint() + "/rooms";
-                    return answer(
-                            control.roomsOf(caller, request.endpoint(), page.pageRequest()),
-                            found -> page.answer(path, found, MemberRoom::writeFields, MemberRoom::roomId));
-                }),
+                user("GET", "/members/{endpoint}/rooms", this::roomsOf),
                 user("GET", "/nodes", (caller, request) -> HttpAnswer.json(200, nodes.nodes()::writeFields)),
                 user(
                         "DELETE",
@@ -117,12 +103,7 @@ final class ApiRoutes {
                         (caller, request) -> answer(
                                 control.removeNode(caller, request.node(), nodes::remove),
                                 name -> HttpAnswer.noContent())),
-                user("GET", "/users", (caller, request) -> {
-                    ListPage<Endpoint> page = ListPage.of(request, Endpoint::parse);
-                    return answer(
-                            control.users(caller, page.pageRequest()),
-                            found -> page.answer("/users", found, User::writeFields, User::endpoint));
-                }),
+                user("GET", "/users", this::users),
                 record(
                         "/users/{endpoint}",
                         (caller, request) ->
@@ -158,6 +139,61 @@ final class ApiRoutes {
                     return operations.metrics(request);
                 }),
                 loopbackOrAdmin("/", operations::console));
+    }
+
+    private HttpAnswer rooms(AdmittedCaller caller, RouteRequest request) {
+        return list(
+                request,
+                new ListSource<RoomId, Room>(
+                        "/rooms",
+                        RoomId::new,
+                        Room::roomId,
+                        Room::writeFields,
+                        ListAnswers.MOST_ENTRIES,
+                        page -> control.rooms(caller, page)));
+    }
+
+    /** Answers with the members of a room. The whole list is one batch, and so of one revision of the room. */
+    private HttpAnswer members(AdmittedCaller caller, RouteRequest request) {
+        RoomId room = request.room();
+        return list(
+                request,
+                new ListSource<Endpoint, Member>(
+                        "/rooms/" + room + "/members",
+                        Endpoint::parse,
+                        Member::endpoint,
+                        Member::writeFields,
+                        RoomState.MAX_MEMBERS,
+                        page -> control.members(caller, room, page)));
+    }
+
+    private HttpAnswer roomsOf(AdmittedCaller caller, RouteRequest request) {
+        Endpoint member = request.endpoint();
+        return list(
+                request,
+                new ListSource<RoomId, MemberRoom>(
+                        "/members/" + member + "/rooms",
+                        RoomId::new,
+                        MemberRoom::roomId,
+                        MemberRoom::writeFields,
+                        ListAnswers.MOST_ENTRIES,
+                        page -> control.roomsOf(caller, member, page)));
+    }
+
+    private HttpAnswer users(AdmittedCaller caller, RouteRequest request) {
+        return list(
+                request,
+                new ListSource<Endpoint, User>(
+                        "/users",
+                        Endpoint::parse,
+                        User::endpoint,
+                        User::writeFields,
+                        ListAnswers.MOST_ENTRIES,
+                        page -> control.users(caller, page)));
+    }
+
+    private HttpAnswer list(RouteRequest request, ListSource<?, ?> list) {
+        return answer(lists.answer(request, list), Function.identity());
     }
 
     /** Refuses like {@code requireLoopbackOrAdmin}, but names the token too when a signature is missing: scrapers cannot sign. */
