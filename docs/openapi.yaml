@@ -84,7 +84,9 @@ paths:
       description: |
         For any active user, who becomes its owner and first member. A room is encrypted unless `policy` says otherwise. For an
         encrypted room, `keys` holds exactly one key: that of epoch 1, sealed to the creator. `link` is the first link of the
-        room's chain of members, signed by the creator; the room gets the id in that link.
+        room's chain of members, signed by the creator; the room gets the id in that link. With bus-auth `off` and `soft`, `link`
+        may be left out, unless the room has a history or an id of the form that links derive (`g` and 26 digits). The room then
+        has no chain, and the client library does not use it until an owner has adopted it.
       requestBody:
         required: true
         content:
@@ -219,7 +221,7 @@ paths:
       description: |
         For owners. `epoch` is the epoch that the inviter knows: the invitation fails if the room is at a later one. In an
         encrypted room, `sealed_key` is the key of that epoch sealed to the invited endpoint, and `link` adds the endpoint with
-        its role; in other rooms both are absent.
+        its role; in other rooms both are absent. With bus-auth `off` and `soft`, a room that has no chain needs no `link`.
       requestBody:
         required: true
         content:
@@ -319,8 +321,8 @@ paths:
       description: |
         For owners. `epoch` is the current epoch plus one. `keys` holds the new key, sealed to exactly the remaining members. The
         same step removes the members in `remove`. `link` signs all of this. If two rekeys compete, one succeeds completely and
-        the other fails with `epoch-conflict`. In an encrypted room that an earlier build created and that has no chain yet, the
-        link is the first one, and lists the remaining members.
+        the other fails with `epoch-conflict`. In an encrypted room that has no chain yet, the link is the first one, and lists
+        the remaining members; with bus-auth `off` and `soft` it may be left out, and the room stays without a chain.
       requestBody:
         required: true
         content:
@@ -962,8 +964,11 @@ components:
     PageLimit:
       name: limit
       in: query
-      description: Maximum number of entries on a page.
-      schema: { type: integer, minimum: 1, maximum: 1000, default: 1000 }
+      description: |
+        Maximum number of entries on a page; 1,000 when only `cursor` is given. Without both, the answer is the whole list if that has
+        at most 7 MiB, and otherwise as many entries as fit, with the header `Link`. A node that is writing too many long lists at a
+        time answers 503 `busy`; pages are not affected.
+      schema: { type: integer, minimum: 1, maximum: 1000 }
     Cursor:
       name: cursor
       in: query

@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * @param revision grows with every committed change of the room or its members; otherwise opaque
  * @param members the members by endpoint
  * @param head the number and hash of the last link of the room's chain; empty in a room without a chain, which is one
- *     without encryption or of an earlier build
+ *     without encryption or created without a link
  */
 public record RoomState(Room room, long revision, SortedMap<Endpoint, Member> members, Optional<ChainHead> head) {
     /**

@@ -96,7 +96,7 @@ public final class ControlPlane {
         this.denials = denials;
         this.store = store;
         this.busAccess = new BusAccessPolicy(store);
-        this.links = new LinkCheck(store);
+        this.links = new LinkCheck(store, mode);
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.random = random;

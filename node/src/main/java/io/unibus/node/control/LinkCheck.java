@@ -1,5 +1,6 @@
 package io.unibus.node.control;
 
+import io.unibus.node.config.BusAuth;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
@@ -10,6 +11,7 @@ import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.chain.ChainDigests;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainMember;
+import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.ChainRules;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.LinkOutcome;
@@ -34,13 +36,19 @@ import java.util.SortedMap;
  * the request: the resulting members, the epoch and the sealed keys. Thread-safe.
  *
  * <p>Clients trust the links only, so a room with a link that does not match its record would be unusable.
+ *
+ * <p>Programs written for version 0.0 know no links. Unless bus-auth is {@code enforce}, which they cannot use, they may
+ * create and change encrypted rooms that have no chain. Such a room cannot be mistaken for one with a chain: its id
+ * never has the form of a derived one, and a room never loses its chain.
  */
 final class LinkCheck {
     private final Store store;
+    private final BusAuth mode;
     private final LastLinks lastLinks = new LastLinks();
 
-    LinkCheck(Store store) {
+    LinkCheck(Store store, BusAuth mode) {
         this.store = store;
+        this.mode = mode;
     }
 
     /** Checks the first link of a new room. */
@@ -50,8 +58,10 @@ final class LinkCheck {
             return encoded.isEmpty() ? Outcome.done(created) : unexpected();
         }
         if (encoded.isEmpty()) {
-            return missing("A new encrypted room needs a first link, signed by its creator, and the room id that"
-                    + " belongs to it.");
+            return whyChainIsRequired(room)
+                    .map(why -> LinkCheck.<NewRoom>missing("A new encrypted room needs a first link, signed by its"
+                            + " creator, and the room id that belongs to it, because " + why + "."))
+                    .orElseGet(() -> Outcome.done(created));
         }
         RoomLink link = RoomLink.parse(encoded.get());
         Endpoint creator = created.owner().endpoint();
@@ -65,11 +75,10 @@ final class LinkCheck {
         if (!change.room().policy().encrypted()) {
             return encoded.isEmpty() ? Outcome.done(change) : unexpected();
         }
-        Optional<ChainHead> head = change.before().head();
         if (encoded.isEmpty()) {
-            boolean onlyTakesAway = change.joining().isEmpty() && !change.isRekey();
-            return head.isEmpty() && onlyTakesAway ? Outcome.done(change) : missing(missingDetail(change, head));
+            return changeWithoutLink(change);
         }
+        Optional<ChainHead> head = change.before().head();
         RoomLink link = RoomLink.parse(encoded.get());
         LinkOutcome outcome = head.isEmpty() ? ChainRules.adopt(link) : ChainRules.next(chain(change.before()), link);
         Collection<Member> members = change.after(0).members().values();
@@ -78,17 +87,34 @@ final class LinkCheck {
                 .map(state -> change.withLink(remember(link)));
     }
 
+    private Outcome<RoomChange> changeWithoutLink(RoomChange change) {
+        RoomId room = change.room().roomId();
+        if (change.before().head().isPresent()) {
+            return missing("Room " + room + " has a signed chain of members, so each change needs a signed link: use"
+                    + " `unibus room` or the client library, of version 0.1 or later.");
+        }
+        boolean onlyTakesAway = change.joining().isEmpty() && !change.isRekey();
+        return whyChainIsRequired(change.room())
+                .filter(why -> !onlyTakesAway)
+                .map(why -> LinkCheck.<RoomChange>missing("Room " + room + " needs a signed chain of members first,"
+                        + " because " + why + ": an owner adds it with `unibus room adopt " + room + "`."))
+                .orElseGet(() -> Outcome.done(change));
+    }
+
+    /** Returns why an encrypted room gets no members and keys without a chain; empty if it does. */
+    private Optional<String> whyChainIsRequired(Room room) {
+        if (ChainRoomId.hasForm(room.roomId())) { // clients would take the room for a forgery of this node
+            return Optional.of("its id has the form of one that is derived from a chain");
+        }
+        if (room.policy().history().isPresent()) {
+            return Optional.of("it has a history");
+        }
+        return mode == BusAuth.ENFORCE ? Optional.of("bus-auth is enforce") : Optional.empty();
+    }
+
     private RoomLink remember(RoomLink link) {
         lastLinks.put(link);
         return link;
-    }
-
-    private static String missingDetail(RoomChange change, Optional<ChainHead> head) {
-        RoomId room = change.room().roomId();
-        return head.isPresent()
-                ? "A change of room " + room + " needs a signed link."
-                : "Room " + room + " was created by an earlier build and needs a signed chain first: an owner adds"
-                        + " it with `unibus room adopt`.";
     }
 
     /**

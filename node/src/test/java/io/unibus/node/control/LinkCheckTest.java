@@ -11,6 +11,8 @@ import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
+import io.unibus.protocol.Handle;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
@@ -22,6 +24,8 @@ import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.User;
+import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.CreationNonce;
 import io.unibus.protocol.chain.LinkDraft;
 import io.unibus.protocol.chain.LinkOutcome;
@@ -65,20 +69,24 @@ class LinkCheckTest {
 
     @BeforeEach
     void givenARoomWithTwoOwners() {
-        control = new ControlPlane(
+        control = controlPlane(BusAuth.OFF);
+        valueOf(control.createRoom(as(alice), signed.creation()));
+        valueOf(invite(alice, signed.invitation(alice, bob.endpoint(), MemberRole.OWNER, KEY)));
+        follow();
+    }
+
+    private ControlPlane controlPlane(BusAuth mode) {
+        return new ControlPlane(
                 store,
                 () -> NOW,
                 System::nanoTime,
                 random,
                 Duration.ofSeconds(2),
-                BusAuth.OFF,
+                mode,
                 new DenialCounter(() -> NOW),
                 AuditLog.ofNode(dataDir, "one", () -> NOW),
                 endpoints -> {},
                 TestHistories.of(store));
-        valueOf(control.createRoom(as(alice), signed.creation()));
-        valueOf(invite(alice, signed.invitation(alice, bob.endpoint(), MemberRole.OWNER, KEY)));
-        follow();
     }
 
     @Test
@@ -236,10 +244,8 @@ class LinkCheckTest {
     }
 
     @Test
-    void roomOfAnEarlierBuildIsAdoptedByARekey() {
-        RoomId old = roomOfAnEarlierBuild();
-        InviteRequest invitation = new InviteRequest(carol, MemberRole.MEMBER, Epoch.FIRST, Optional.of(KEY));
-        assertThat(reason(control.invite(as(alice), old, invitation))).isEqualTo("link-missing");
+    void roomWithoutAChainIsAdoptedByARekey() {
+        RoomId old = roomWithoutAChain(new RoomId("old"));
         assertThat(reason(control.rekey(as(alice), old, adoption(old, carol)))).isEqualTo("members-differ");
         assertThat(valueOf(control.rekey(as(alice), old, adoption(old))).epoch())
                 .isEqualTo(new Epoch(2));
@@ -247,21 +253,64 @@ class LinkCheckTest {
     }
 
     @Test
-    void memberOfARoomOfAnEarlierBuildMayLeave() {
-        RoomId old = roomOfAnEarlierBuild();
-        InviteRequest invitation = new InviteRequest(bob.endpoint(), MemberRole.MEMBER, Epoch.FIRST, Optional.of(KEY));
-        store.commit(valueOf(store.findRoom(old).orElseThrow().invite(invitation, NOW)));
+    void withEnforceARoomWithoutAChainOnlyLosesMembersUntilItIsAdopted() {
+        RoomId old = roomWithoutAChain(new RoomId("old"));
+        valueOf(control.invite(as(alice), old, withoutLink(bob.endpoint())));
+        store.addUser(User.active(alice.endpoint(), new Handle("alice"), UserRole.MEMBER, NOW));
+        store.addUser(User.active(bob.endpoint(), new Handle("bob"), UserRole.MEMBER, NOW));
+        control = controlPlane(BusAuth.ENFORCE);
+
+        assertThat(reason(control.createRoom(as(alice), withoutLink(new RoomId("new"), RoomPolicy.DEFAULT))))
+                .isEqualTo("link-missing");
+        assertThat(reason(control.invite(as(alice), old, withoutLink(carol)))).isEqualTo("link-missing");
+        assertThat(reason(control.rekey(as(alice), old, new RekeyRequest(new Epoch(2), keys(KEY), List.of()))))
+                .isEqualTo("link-missing");
         valueOf(control.removeMember(as(bob), old, bob.endpoint(), RemoveMemberRequest.WITHOUT_LINK));
+        assertThat(valueOf(members(old))).hasSize(1);
+        valueOf(control.rekey(as(alice), old, adoption(old)));
+    }
+
+    @Test
+    void roomWithAnIdOfTheDerivedFormTakesNoMemberWithoutALink() {
+        RoomId derived = roomWithoutAChain(new RoomId("g" + "0".repeat(26)));
+        assertThat(reason(control.invite(as(alice), derived, withoutLink(carol))))
+                .isEqualTo("link-missing");
+    }
+
+    @Test
+    void encryptedRoomWithAHistoryBeginsWithALink() {
+        RoomPolicy kept = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
+        assertThat(reason(control.createRoom(as(alice), withoutLink(new RoomId("log"), kept))))
+                .isEqualTo("link-missing");
+    }
+
+    @Test
+    void changeWithoutALinkIsRefusedWhenAnAdoptionOvertakesIt() {
+        RoomId old = roomWithoutAChain(new RoomId("old"));
+        RekeyRequest adoption = adoption(old);
+        store.beforeEachCommit(() -> {
+            store.beforeEachCommit(() -> {});
+            valueOf(control.rekey(as(alice), old, adoption));
+        });
+
+        assertThat(refusal(control.invite(as(alice), old, withoutLink(carol))))
+                .isEqualTo(new Rejection.EpochConflict(new Epoch(2)));
         assertThat(valueOf(members(old))).hasSize(1);
     }
 
-    /** Creates a room of alice without a chain. */
-    private RoomId roomOfAnEarlierBuild() {
-        RoomId old = new RoomId("old");
-        CreateRoomRequest creation = new CreateRoomRequest(
-                Optional.of(old), Optional.empty(), RoomPolicy.DEFAULT, Map.of(alice.endpoint(), KEY));
-        valueOf(store.createRoom(valueOf(NewRoom.decide(creation, old, alice.endpoint(), NOW))));
-        return old;
+    /** Stores a room of alice without a chain, as version 0.0 does. */
+    private RoomId roomWithoutAChain(RoomId id) {
+        valueOf(NewRoom.decide(withoutLink(id, RoomPolicy.DEFAULT), id, alice.endpoint(), NOW)
+                .flatMap(store::createRoom));
+        return id;
+    }
+
+    private CreateRoomRequest withoutLink(RoomId id, RoomPolicy policy) {
+        return new CreateRoomRequest(Optional.of(id), Optional.empty(), policy, Map.of(alice.endpoint(), KEY));
+    }
+
+    private static InviteRequest withoutLink(Endpoint invited) {
+        return new InviteRequest(invited, MemberRole.MEMBER, Epoch.FIRST, Optional.of(KEY));
     }
 
     /**

@@ -26,7 +26,7 @@ public final class ChainRules {
     }
 
     /**
-     * Decides whether a link can begin the chain of a room that an earlier version created without one. The author must
+     * Decides whether a link can begin the chain of a room that was created without one. The author must
      * be among the owners that the link names. No earlier signature confirms the list of members, so whoever accepts
      * such a link trusts it on first use. The link also does not show whether the room required a rekey; if it did, the
      * node must insist that sealed keys come with it.
