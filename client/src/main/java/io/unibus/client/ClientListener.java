@@ -37,6 +37,9 @@ public interface ClientListener {
      * verified, or the node refused it. In the last case the client joins the room again when the node lists it: {@link
      * UnibusClient#onRoom} gets the new {@link BusRoom}, and {@link UnibusClient#room} returns it. Subscriptions of the
      * old one do not continue.
+     *
+     * <p>An encrypted room without a chain is reported once, with a {@link ProblemException} of the code {@code
+     * link-does-not-match}. When an owner has adopted it, the client treats it like any other room.
      */
     default void onRoomBroken(RoomId room, ClientException reason) {
         ClientLog.warn("stopped using room {0}: {1}", room, reason.getMessage());

@@ -27,6 +27,9 @@ final class RoomChains {
      */
     private static final int MAX_COMPARISONS = 5;
 
+    /** The code with which a node refuses a change that lacks its link. */
+    private static final String NOT_ADOPTED = "link-does-not-match";
+
     private final ControlPlaneClient client;
     private final ChainPins pins;
 
@@ -44,7 +47,7 @@ final class RoomChains {
      * Verifies the new links of a room's chain, and stores them page by page: links that were verified before a failure
      * are kept.
      *
-     * @return empty for a room without a chain: one without encryption, or one that an earlier version created
+     * @return empty for a room without a chain: one without encryption, or one that no owner has adopted yet
      * @throws RoomRolledBackException when links that were verified before are missing
      * @throws RoomForkedException when another chain was signed
      * @throws RoomForgedException when a link was signed by somebody who was not allowed to
@@ -59,6 +62,20 @@ final class RoomChains {
             }
             return chain;
         }
+    }
+
+    /** Returns the refusal to use an encrypted room for which {@link #refresh} has found no chain. */
+    static ProblemException notAdopted(RoomId room) {
+        return new ProblemException(Problem.of(
+                422,
+                NOT_ADOPTED,
+                "Room " + room + " has no signed chain of members yet, like all rooms of programs for version 0.0: an"
+                        + " owner adds one with `unibus room adopt " + room + "`."));
+    }
+
+    /** Returns whether a failure to verify a room is that of {@link #notAdopted}. */
+    static boolean isNotAdopted(ClientException failure) {
+        return failure instanceof ProblemException problem && problem.hasCode(NOT_ADOPTED);
     }
 
     /** Stores a link that this client has signed and the node has accepted. */

@@ -35,6 +35,9 @@ final class RoomDirectory implements BusSession.RoomSource, AutoCloseable {
     private final Map<RoomId, RoomChannel> channels = new ConcurrentHashMap<>();
     private final Map<RoomId, RoomInvitation> waiting = new ConcurrentHashMap<>();
     private final Set<RoomId> broken = ConcurrentHashMap.newKeySet();
+    /** The rooms that were reported as lacking a chain. They are checked at each update, until an owner adopts them. */
+    private final Set<RoomId> notAdopted = ConcurrentHashMap.newKeySet();
+
     private final Set<Endpoint> inviters = new CopyOnWriteArraySet<>();
     private final List<Consumer<RoomChannel>> roomHandlers = new ArrayList<>();
     private volatile boolean stopped;
@@ -136,6 +139,7 @@ final class RoomDirectory implements BusSession.RoomSource, AutoCloseable {
         }
         waiting.keySet().retainAll(listed);
         broken.retainAll(listed);
+        notAdopted.retainAll(listed);
     }
 
     /** Ends a room that this identity has left or was removed from, or that was deleted. */
@@ -176,7 +180,11 @@ final class RoomDirectory implements BusSession.RoomSource, AutoCloseable {
                 listener.onInvitation(invitation);
             }
         } catch (ClientException e) {
-            if (!RoomChannel.isPassing(e, room.roomId())) {
+            if (RoomChains.isNotAdopted(e)) {
+                if (notAdopted.add(room.roomId())) {
+                    listener.onRoomBroken(room.roomId(), e);
+                }
+            } else if (!RoomChannel.isPassing(e, room.roomId())) {
                 broken.add(room.roomId());
                 listener.onRoomBroken(room.roomId(), e);
             }
@@ -194,7 +202,7 @@ final class RoomDirectory implements BusSession.RoomSource, AutoCloseable {
         }
         ChainState state = chains.confirm(listed.roomId())
                 .map(VerifiedChain::state)
-                .orElseThrow(() -> new RoomForgedException(listed.roomId(), "it has no chain of members."));
+                .orElseThrow(() -> RoomChains.notAdopted(listed.roomId()));
         ChainMember ownMember = state.member(self)
                 .orElseThrow(() ->
                         new RoomForgedException(listed.roomId(), "you are a member, although no owner has added you."));

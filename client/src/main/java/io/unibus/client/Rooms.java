@@ -186,14 +186,14 @@ public final class Rooms {
     /**
      * Verifies the chain of an encrypted room, and that the node lists exactly its members.
      *
-     * @return empty for a room without a chain: one without encryption, or one that an earlier version created
+     * @return empty for a room without a chain: one without encryption, or one that no owner has adopted yet
      */
     public Optional<VerifiedChain> verify(RoomId room) {
         return chains.confirm(room);
     }
 
     /**
-     * Begins the chain of an encrypted room that an earlier version created without one, and replaces its key. For
+     * Begins the chain of an encrypted room that was created without one, as in version 0.0, and replaces its key. For
      * owners.
      *
      * @param members those that the owner has confirmed, including itself; only they get the new key

@@ -210,7 +210,7 @@ final class SignedChanges {
 
     /** Returns the chain of an encrypted room, with its new links verified. */
     VerifiedChain chain(RoomId room) {
-        return chains.refresh(room).orElseThrow(() -> notAdopted(room));
+        return chains.refresh(room).orElseThrow(() -> RoomChains.notAdopted(room));
     }
 
     /**
@@ -248,7 +248,7 @@ final class SignedChanges {
      * list.
      */
     VerifiedChain confirmed(RoomId room) {
-        return chains.confirm(room).orElseThrow(() -> notAdopted(room));
+        return chains.confirm(room).orElseThrow(() -> RoomChains.notAdopted(room));
     }
 
     private Map<Endpoint, SealedKey> sealed(RoomSecret secret, RoomId room, Epoch epoch, Set<Endpoint> recipients) {
@@ -279,14 +279,6 @@ final class SignedChanges {
             case ROOM_FULL -> Problem.of(409, "room-full", refused.detail());
             default -> Problem.of(422, "link-does-not-match", refused.detail());
         };
-    }
-
-    private static ProblemException notAdopted(RoomId room) {
-        return new ProblemException(Problem.of(
-                422,
-                "link-does-not-match",
-                "Room " + room + " was created by an earlier build and has no signed chain of members yet: an"
-                        + " owner can add one with `unibus room adopt " + room + "`."));
     }
 
     private static ProblemException notAMember(Endpoint endpoint, ChainState state) {

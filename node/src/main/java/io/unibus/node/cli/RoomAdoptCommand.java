@@ -10,11 +10,11 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code unibus room adopt}: begins the signed chain of members of a room that an earlier build has made. */
+/** {@code unibus room adopt}: begins the signed chain of members of an encrypted room that has none. */
 @Command(
         name = "adopt",
         description = {
-            "Sign the members of an encrypted room that an earlier build created, and give the room a new key.",
+            "Sign the members of an encrypted room that has no chain, like those of version 0.0, and give the room a new key.",
             "",
             "Check the list carefully: nobody has signed it before, and everybody on it can read the room from"
                     + " then on. Other members trust your signature when they first see it."

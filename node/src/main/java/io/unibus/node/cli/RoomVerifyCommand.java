@@ -6,6 +6,7 @@ import io.unibus.client.VerifiedChain;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.MemberName;
@@ -26,11 +27,17 @@ final class RoomVerifyCommand extends RoomCommand.OnRoom {
     @Override
     void run(Identity identity, ControlPlaneClient client, RoomId room) {
         VerifiedChain chain = withRooms(identity, client, rooms -> rooms.verify(room))
-                .orElseThrow(() -> new FatalException(
-                        ExitCode.UNEXPECTED,
-                        "room " + room + " has no signed chain of members: it is not encrypted, or was created by"
-                                + " an earlier build and not adopted"));
+                .orElseThrow(() -> withoutChain(client.room(room)));
         json.print(out(), fields -> write(chain, fields), () -> print(chain));
+    }
+
+    private static FatalException withoutChain(Room room) {
+        return new FatalException(
+                ExitCode.UNEXPECTED,
+                "room " + room.roomId() + " has no signed chain of members: "
+                        + (room.policy().encrypted()
+                                ? "an owner adds one with `unibus room adopt " + room.roomId() + "`"
+                                : "it is not encrypted"));
     }
 
     private void print(VerifiedChain chain) {

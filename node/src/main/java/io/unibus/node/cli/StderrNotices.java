@@ -2,6 +2,7 @@ package io.unibus.node.cli;
 
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
+import io.unibus.client.ProblemException;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.RoomInvitation;
 import io.unibus.node.host.ExitCode;
@@ -37,6 +38,9 @@ final class StderrNotices implements ClientListener {
 
     @Override
     public void onRoomBroken(RoomId room, ClientException reason) {
+        if (reason instanceof ProblemException problem && problem.hasCode("link-does-not-match")) {
+            return; // a room without a chain: if it is that of the command, the command fails with this reason
+        }
         tell(reason.getMessage());
         onEnd.accept(room, reason);
     }
