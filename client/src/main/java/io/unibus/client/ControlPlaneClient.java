@@ -153,6 +153,17 @@ public final class ControlPlaneClient {
         http.delete(path, request.link().isEmpty() ? new byte[0] : JsonWriter.object(request::writeFields));
     }
 
+    /**
+     * Removes a member of a room without a signed chain; fails with {@code link-does-not-match} in a room with one.
+     *
+     * @deprecated use {@link Rooms#remove}, which works in every room
+     */
+    @Deprecated(since = "0.2.0")
+    @SuppressWarnings("InlineMeSuggester") // its annotation would be a dependency of every user
+    public void removeMember(RoomId room, Endpoint member) {
+        removeMember(room, member, RemoveMemberRequest.WITHOUT_LINK);
+    }
+
     /** Returns links of the room's chain from a number on. For members. */
     public RoomLinks links(RoomId room, long from) {
         return one(http.get("/rooms/" + room + "/links?from=" + from), RoomLinks::fromJson);
