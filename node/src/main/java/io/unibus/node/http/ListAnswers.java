@@ -1,5 +1,6 @@
 package io.unibus.node.http;
 
+import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.Outcome;
@@ -58,7 +59,7 @@ final class ListAnswers {
     <K extends Comparable<K>, T> Outcome<HttpAnswer> answer(RouteRequest request, ListSource<K, T> list) {
         Optional<K> after = request.query("cursor").map(cursor -> parse(cursor, list));
         return after.isEmpty() && request.query("limit").isEmpty()
-                ? whole(list)
+                ? whole(list, request.level())
                 : page(list, after, request.limit(MOST_ENTRIES));
     }
 
@@ -84,20 +85,21 @@ final class ListAnswers {
     }
 
     /** Returns the whole list. One that ends with its first batch never waits. */
-    private <K extends Comparable<K>, T> Outcome<HttpAnswer> whole(ListSource<K, T> list) {
+    private <K extends Comparable<K>, T> Outcome<HttpAnswer> whole(ListSource<K, T> list, ApiLevel level) {
         return list.read()
                 .apply(PageRequest.first(list.batch() + 1))
                 .flatMap(first -> first.size() <= list.batch()
                         ? Outcome.done(HttpAnswer.jsonArray(first, list.fields()))
-                        : longList(list, first));
+                        : longList(list, first, level));
     }
 
-    private <K extends Comparable<K>, T> Outcome<HttpAnswer> longList(ListSource<K, T> list, List<T> first) {
+    private <K extends Comparable<K>, T> Outcome<HttpAnswer> longList(
+            ListSource<K, T> list, List<T> first, ApiLevel level) {
         if (!awaitTurn()) {
             return Outcome.done(BUSY.answer());
         }
         try {
-            return joinBatches(list, first);
+            return joinBatches(list, first, level);
         } finally {
             longLists.release();
         }
@@ -113,13 +115,14 @@ final class ListAnswers {
     }
 
     /** Writes batch after batch, so that only one is in memory, and the store is never held for long. */
-    private static <K extends Comparable<K>, T> Outcome<HttpAnswer> joinBatches(ListSource<K, T> list, List<T> first) {
+    private static <K extends Comparable<K>, T> Outcome<HttpAnswer> joinBatches(
+            ListSource<K, T> list, List<T> first, ApiLevel level) {
         BoundedJsonArray array = new BoundedJsonArray(MOST_BYTES);
         Optional<K> last = Optional.empty();
         List<T> batch = first;
         while (true) {
             for (T entry : batch) {
-                if (!array.offer(JsonWriter.object(json -> list.fields().accept(entry, json)))) {
+                if (!array.offer(JsonWriter.object(level, json -> list.fields().accept(entry, json)))) {
                     return Outcome.done(withNextPage(answerOf(array), list.path(), last.orElseThrow(), MOST_ENTRIES));
                 }
                 last = Optional.of(list.key().apply(entry));
@@ -136,7 +139,8 @@ final class ListAnswers {
     }
 
     private static HttpAnswer answerOf(BoundedJsonArray array) {
-        return new HttpAnswer(200, HttpAnswer.JSON, array.finish(), Map.of());
+        byte[] written = array.finish();
+        return new HttpAnswer(200, HttpAnswer.JSON, level -> written, Map.of());
     }
 
     private static HttpAnswer withNextPage(HttpAnswer answer, String path, Comparable<?> lastKey, int limit) {

@@ -137,8 +137,8 @@ class LinkCheckTest {
     @Test
     void encryptedRoomBeginsWithALink() {
         CreateRoomRequest creation = new SignedRoom(bob, new Subject("b"), KEY).creation();
-        CreateRoomRequest bare =
-                new CreateRoomRequest(creation.roomId(), creation.subject(), creation.policy(), creation.keys());
+        CreateRoomRequest bare = new CreateRoomRequest(
+                creation.roomId(), creation.subject(), creation.policy(), creation.keys(), Optional.empty());
         assertThat(reason(control.createRoom(as(bob), bare))).isEqualTo("link-missing");
         assertThat(reason(control.createRoom(as(alice), withKeyOf(creation, alice.endpoint()))))
                 .isEqualTo("author-not-caller");
