@@ -6,6 +6,7 @@ import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.node.host.OpenFiles;
 import io.unibus.store.Store;
+import io.unibus.store.UserLookup;
 import io.unibus.store.UserStore;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
@@ -14,8 +15,10 @@ import io.unibus.store.jetstream.JetStreamStoreOptions;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.sqlite.SqliteLibrary;
 import io.unibus.store.sqlite.SqliteStore;
+import io.unibus.store.sqlite.SqliteUserLookup;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Function;
 
 /** Opens stores, for the node itself and for commands on its host. */
 public final class NodeStore {
@@ -55,10 +58,23 @@ public final class NodeStore {
      * @throws FatalException when it cannot be opened; the message says what to do
      */
     public static Store open(Path dataDir, Duration opTimeout) {
+        return open(dataDir, database -> SqliteStore.open(database, opTimeout));
+    }
+
+    /**
+     * Opens the allowlist in the SQLite store of a data directory for reading, which leaves an older schema as it is.
+     *
+     * @throws FatalException when it cannot be opened; the message says what to do
+     */
+    public static UserLookup openUserLookup(Path dataDir, Duration opTimeout) {
+        return open(dataDir, database -> SqliteUserLookup.open(database, opTimeout));
+    }
+
+    private static <T> T open(Path dataDir, Function<Path, T> opener) {
         SnapshotStores.requireNotMigrated(dataDir.resolve("unibus.db"));
         try {
             SqliteLibrary.unpackInto(dataDir.resolve("bin"));
-            return SqliteStore.open(dataDir.resolve("unibus.db"), opTimeout);
+            return opener.apply(dataDir.resolve("unibus.db"));
         } catch (StoreUnusableException e) {
             throw new FatalException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()), e);
         } catch (StoreUnavailableException e) {

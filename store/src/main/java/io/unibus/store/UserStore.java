@@ -5,24 +5,11 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
 /** Stores the users of the allowlist, with the guarantees of {@link Store}. */
-public interface UserStore extends AutoCloseable {
-    /** Returns the record of a user, active or revoked. */
-    Optional<User> findUser(Endpoint endpoint);
-
-    /** Returns all users, active and revoked, ordered by endpoint. */
-    List<User> users();
-
+public interface UserStore extends UserLookup {
     /** Returns a page of {@link #users()}. */
     List<User> users(PageRequest<Endpoint> page);
-
-    /**
-     * Returns the users who have a handle, regardless of its case, ordered by endpoint. There is at most one, except in
-     * a store that an earlier version has written.
-     */
-    List<User> usersNamed(Handle handle);
 
     /**
      * Returns users who share their handle with others, grouped by handle. There are none, except in a store that an
@@ -52,8 +39,4 @@ public interface UserStore extends AutoCloseable {
      * with {@link Rejection.LastAdmin}, also when the last two admins are revoked concurrently.
      */
     Outcome<User> revokeUser(Endpoint endpoint, Instant at);
-
-    /** Ends pending operations within seconds, and releases files and connections. Idempotent. */
-    @Override
-    void close();
 }

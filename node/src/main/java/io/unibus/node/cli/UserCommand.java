@@ -15,6 +15,7 @@ import io.unibus.protocol.UserRole;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.StoreChange;
+import io.unibus.store.UserLookup;
 import io.unibus.store.UserStore;
 import io.unibus.store.errors.OutcomeUnknownException;
 import java.nio.file.Files;
@@ -86,6 +87,23 @@ final class UserCommand extends BaseCommand {
 
         /** Runs work on the open store. If there is none, creates it when {@code create} is set, and fails otherwise. */
         final <T> T onStore(boolean create, Function<UserStore, T> work) {
+            return onStore(create, work, path -> {
+                try (UserStore store = NodeStore.open(path, OP_TIMEOUT)) {
+                    return work.apply(store);
+                }
+            });
+        }
+
+        /** Runs work that only reads, and so does not upgrade the schema of a database. */
+        final <T> T reading(Function<UserLookup, T> work) {
+            return onStore(false, work::apply, path -> {
+                try (UserLookup users = NodeStore.openUserLookup(path, OP_TIMEOUT)) {
+                    return work.apply(users);
+                }
+            });
+        }
+
+        private <T> T onStore(boolean create, Function<UserStore, T> inCluster, Function<Path, T> inDirectory) {
             Path path = dataDir.toAbsolutePath().normalize();
             if (StoreChoice.isOfCluster(path) && Files.exists(path)) {
                 DataDirectory.open(path).close(); // refuses at once whoever is not its owner
@@ -99,7 +117,9 @@ final class UserCommand extends BaseCommand {
                     replicated.isPresent()
                             ? "using the store of the cluster, through the node in " + path
                             : "using " + path.resolve("unibus.db"));
-            return replicated.isPresent() ? onCluster(path, replicated.get(), work) : onFile(path, create, work);
+            return replicated.isPresent()
+                    ? onCluster(path, replicated.get(), inCluster)
+                    : onFile(path, create, inDirectory);
         }
 
         /** Waits for a node that was just started and joins its cluster: the first admin is made right after that. */
@@ -120,7 +140,7 @@ final class UserCommand extends BaseCommand {
             }
         }
 
-        private <T> T onFile(Path path, boolean create, Function<UserStore, T> work) {
+        private <T> T onFile(Path path, boolean create, Function<Path, T> work) {
             NodeStore.requireOfRunningNode(path.resolve("unibus.db"));
             boolean exists = Files.exists(path.resolve("unibus.db"));
             if (StoreChoice.isOfCluster(path)) { // the node would not read an allowlist in a file
@@ -134,12 +154,12 @@ final class UserCommand extends BaseCommand {
                         ExitCode.CONFIGURATION,
                         "there is no store in " + path + ": name the node's data directory with --data-dir");
             }
-            try (DataDirectory directory = DataDirectory.open(path);
-                    UserStore store = NodeStore.open(directory.path(), OP_TIMEOUT)) {
+            try (DataDirectory directory = DataDirectory.open(path)) {
+                T result = work.apply(directory.path());
                 if (!exists) { // shows a mistyped directory, where the node does not look
                     spec.commandLine().getErr().println("created a new store in " + path);
                 }
-                return work.apply(store);
+                return result;
             }
         }
 
@@ -237,7 +257,7 @@ final class UserCommand extends BaseCommand {
     static final class ListAll extends OnStore {
         @Override
         public void run() {
-            List<User> users = onStore(false, UserStore::users);
+            List<User> users = reading(UserLookup::users);
             json.print(out(), users, User::writeFields, () -> {
                 TextTable table = userTable();
                 users.forEach(user -> addRow(table, user, width.id(user.endpoint())));
@@ -254,8 +274,11 @@ final class UserCommand extends BaseCommand {
                 converter = ArgumentConverters.ToUser.class,
                 description = "Public key, U..., or handle.")
         @SuppressWarnings("NullAway.Init") // set by picocli
-        private UserReference user;
+        UserReference user;
+    }
 
+    /** A subcommand that changes one existing user. */
+    abstract static class ChangingUser extends OnUser {
         @Override
         public final void run() {
             print(onStore(false, store -> run(store, user.in(store))));
@@ -270,8 +293,11 @@ final class UserCommand extends BaseCommand {
             footer = {"", "Example:", "  unibus user show alice"})
     static final class Show extends OnUser {
         @Override
-        User run(UserStore store, Endpoint endpoint) {
-            return store.findUser(endpoint).orElseThrow(() -> refused(new Rejection.UserNotFound(endpoint)));
+        public void run() {
+            print(reading(users -> {
+                Endpoint endpoint = user.in(users);
+                return users.findUser(endpoint).orElseThrow(() -> refused(new Rejection.UserNotFound(endpoint)));
+            }));
         }
     }
 
@@ -279,7 +305,7 @@ final class UserCommand extends BaseCommand {
             name = "rename",
             description = "Change the handle of an active or revoked user. Handles are unique, regardless of case.",
             footer = {"", "Examples:", "  unibus user rename alice alice.b", "  unibus user rename U... alice.b"})
-    static final class Rename extends OnUser {
+    static final class Rename extends ChangingUser {
         @Parameters(
                 index = "1",
                 paramLabel = "HANDLE",
@@ -299,7 +325,7 @@ final class UserCommand extends BaseCommand {
             name = "revoke",
             description = "Revoke a user, for ever.",
             footer = {"", "Examples:", "  unibus user revoke alice", "  unibus user revoke U..."})
-    static final class Revoke extends OnUser {
+    static final class Revoke extends ChangingUser {
         @Override
         User run(UserStore store, Endpoint endpoint) {
             AskedChange asked = AskedChange.ofUser(StoreChange.Kind.USER_REVOKED, endpoint, Optional.empty());

@@ -5,7 +5,7 @@ import io.unibus.node.host.FatalException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
-import io.unibus.store.UserStore;
+import io.unibus.store.UserLookup;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -16,9 +16,9 @@ final class UserReference {
     /** Matches text that is meant as a key, even a mistyped one or a private seed: it is never looked up as a handle. */
     private static final Pattern KEY = Pattern.compile("S?U[A-Z2-7]{54,}", Pattern.CASE_INSENSITIVE);
 
-    private final Function<UserStore, Endpoint> search;
+    private final Function<UserLookup, Endpoint> search;
 
-    private UserReference(Function<UserStore, Endpoint> search) {
+    private UserReference(Function<UserLookup, Endpoint> search) {
         this.search = search;
     }
 
@@ -37,11 +37,11 @@ final class UserReference {
     }
 
     /** @throws FatalException when no user has the handle, or several have it */
-    Endpoint in(UserStore store) {
+    Endpoint in(UserLookup store) {
         return search.apply(store);
     }
 
-    private static Endpoint find(UserStore store, Handle handle) {
+    private static Endpoint find(UserLookup store, Handle handle) {
         List<User> users = store.usersNamed(handle);
         if (users.size() == 1) {
             return users.get(0).endpoint();

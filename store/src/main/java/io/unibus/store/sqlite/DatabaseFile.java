@@ -74,14 +74,23 @@ final class DatabaseFile {
     }
 
     /**
-     * Opens an existing store that is undamaged and has the current schema. The connection is for reading, but can hold
-     * the write lock.
+     * Opens an existing store that is undamaged, and leaves an older schema as it is. The connection is for reading, but
+     * can hold the write lock.
      */
     SqliteSession openExisting() {
         requireOwnLog();
         return open(session -> {
-            SqliteSchema.requireCurrent(session, errors);
+            SqliteSchema.requireStore(session, errors);
             requireUndamaged(session);
+        });
+    }
+
+    /** Opens an existing store like {@link #openExisting}, but does not check a large one for damage. */
+    SqliteSession openForLookups() {
+        requireOwnLog();
+        return open(session -> {
+            SqliteSchema.requireStore(session, errors);
+            checkIfSmall(session);
         });
     }
 

@@ -245,16 +245,35 @@ final class SqliteSchema {
         }
     }
 
-    /** Refuses a database that does not have the current schema. */
-    static void requireCurrent(SqliteSession session, SqliteErrors errors) throws SQLException {
+    /** Refuses a database that holds no store, or one that this program cannot read. */
+    static void requireStore(SqliteSession session, SqliteErrors errors) throws SQLException {
         requireOurs(session, errors);
-        if (!isCurrent(session)) {
-            boolean empty = session.number("PRAGMA user_version") == 0;
-            throw errors.unusable(
-                    empty ? "it holds no store" : "its schema is older than this unibus writes",
-                    empty ? "name the file of a node." : "start the node with this unibus once.",
-                    null);
+        if (session.number("PRAGMA user_version") == 0) {
+            throw errors.unusable("it holds no store", "name the file of a node.", null);
         }
+    }
+
+    /**
+     * Returns a {@code WITH} clause that lets a query for the records of the current schema read an older one, as its
+     * migrations would leave it: columns that it lacks are NULL, and tables that it lacks are empty. Call this in the
+     * transaction of the query, since a node may upgrade the schema at any other time.
+     */
+    static String asCurrent(SqliteSession session) throws SQLException {
+        List<List<String>> pending =
+                MIGRATIONS.stream().skip(session.number("PRAGMA user_version")).toList();
+        StringBuilder roomColumns = new StringBuilder("*");
+        StringBuilder tables = new StringBuilder();
+        if (pending.contains(LINKS)) {
+            roomColumns.append(", NULL AS head_number, NULL AS head_hash");
+            tables.append(", links (room_id, number, link) AS (SELECT NULL, NULL, NULL WHERE false)");
+        }
+        if (pending.contains(HISTORIES)) {
+            roomColumns.append(", NULL AS history_seconds, NULL AS history_bytes");
+        }
+        if (pending.contains(DELETED_ROOMS)) {
+            tables.append(", deleted_rooms (room_id, deleted_at) AS (SELECT NULL, NULL WHERE false)");
+        }
+        return "WITH rooms AS (SELECT " + roomColumns + " FROM main.rooms)" + tables + " ";
     }
 
     static boolean isCurrent(SqliteSession session) throws SQLException {

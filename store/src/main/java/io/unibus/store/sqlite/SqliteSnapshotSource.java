@@ -14,18 +14,21 @@ import java.util.Optional;
 
 /**
  * A consistent snapshot of a SQLite file, held by a transaction. Either a read transaction, or a write transaction that
- * writes nothing and blocks other writers. Never creates or changes the file. Not thread-safe; close it after use.
+ * writes nothing and blocks other writers. Never creates or changes the file, and reads older schemas too. Not
+ * thread-safe; close it after use.
  */
 public final class SqliteSnapshotSource implements SnapshotSource {
     private static final Begin READING = session -> session.run("BEGIN");
 
     private final SqliteErrors errors;
     private final SqliteSession session;
+    private final String asCurrent;
     private final long count;
 
-    private SqliteSnapshotSource(SqliteErrors errors, SqliteSession session, long count) {
+    private SqliteSnapshotSource(SqliteErrors errors, SqliteSession session, String asCurrent, long count) {
         this.errors = errors;
         this.session = session;
+        this.asCurrent = asCurrent;
         this.count = count;
     }
 
@@ -33,8 +36,8 @@ public final class SqliteSnapshotSource implements SnapshotSource {
      * Takes a snapshot. First checks the whole file for damage, whatever its size.
      *
      * @param timeout how long to wait for locks
-     * @throws io.unibus.store.errors.StoreUnusableException when the file does not exist, is damaged or does not have the
-     *     current schema
+     * @throws io.unibus.store.errors.StoreUnusableException when the file does not exist, is damaged, holds no store or
+     *     has a newer schema
      */
     public static SqliteSnapshotSource open(Path file, Duration timeout) {
         return open(file, timeout, READING);
@@ -68,16 +71,17 @@ public final class SqliteSnapshotSource implements SnapshotSource {
     private static SqliteSnapshotSource begin(SqliteSession session, SqliteErrors errors, Begin begin) {
         try {
             begin.run(session);
-            return new SqliteSnapshotSource(errors, session, count(session));
+            // The first read of the transaction fixes the state that the snapshot shows.
+            String asCurrent = SqliteSchema.asCurrent(session);
+            return new SqliteSnapshotSource(errors, session, asCurrent, count(session, asCurrent));
         } catch (SQLException e) {
             session.close();
             throw errors.notCommitted(e);
         }
     }
 
-    /** Counts the records. As the first read of the transaction, this also fixes the state that the snapshot shows. */
-    private static long count(SqliteSession session) throws SQLException {
-        return session.number("SELECT (SELECT count(*) FROM users) + (SELECT count(*) FROM rooms)"
+    private static long count(SqliteSession session, String asCurrent) throws SQLException {
+        return session.number(asCurrent + "SELECT (SELECT count(*) FROM users) + (SELECT count(*) FROM rooms)"
                 + " + (SELECT count(*) FROM members) + (SELECT count(*) FROM sealed_keys)"
                 + " + (SELECT count(*) FROM links) + (SELECT count(*) FROM deleted_rooms)");
     }
@@ -131,12 +135,14 @@ public final class SqliteSnapshotSource implements SnapshotSource {
     /** Queries the records of a section in the order of their primary key. */
     private SqliteSession.Cursor<SnapshotRecord> query(SnapshotSection section) throws SQLException {
         return switch (section) {
-            case USERS -> session.cursor(UserRows.ALL, row -> new SnapshotRecord.OfUser(UserRows.user(row)));
-            case ROOMS -> session.cursor(RoomRows.ALL_ROOMS, RoomRows::roomWithHead);
-            case MEMBERS -> session.cursor(RoomRows.ALL_MEMBERS, RoomRows::memberOfRoom);
-            case SEALED_KEYS -> session.cursor(RoomRows.ALL_KEYS, row -> new SnapshotRecord.OfKey(RoomRows.key(row)));
-            case LINKS -> session.cursor(RoomRows.ALL_LINKS, RoomRows::link);
-            case DELETED_ROOMS -> session.cursor(RoomRows.ALL_DELETED, RoomRows::deletedRoom);
+            case USERS ->
+                session.cursor(asCurrent + UserRows.ALL, row -> new SnapshotRecord.OfUser(UserRows.user(row)));
+            case ROOMS -> session.cursor(asCurrent + RoomRows.ALL_ROOMS, RoomRows::roomWithHead);
+            case MEMBERS -> session.cursor(asCurrent + RoomRows.ALL_MEMBERS, RoomRows::memberOfRoom);
+            case SEALED_KEYS ->
+                session.cursor(asCurrent + RoomRows.ALL_KEYS, row -> new SnapshotRecord.OfKey(RoomRows.key(row)));
+            case LINKS -> session.cursor(asCurrent + RoomRows.ALL_LINKS, RoomRows::link);
+            case DELETED_ROOMS -> session.cursor(asCurrent + RoomRows.ALL_DELETED, RoomRows::deletedRoom);
         };
     }
 

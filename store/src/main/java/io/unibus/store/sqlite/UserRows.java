@@ -11,6 +11,7 @@ import io.unibus.store.Rejection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,6 +42,21 @@ final class UserRows {
 
     static List<User> named(SqliteSession session, Handle handle) throws SQLException {
         return session.list(COLUMNS + " WHERE folded_handle = ? ORDER BY endpoint", UserRows::user, handle.folded());
+    }
+
+    /** Finds the same as {@link #named} without the column of folded handles, which older schemas do not have. */
+    static List<User> scanForNamed(SqliteSession session, Handle handle) throws SQLException {
+        List<User> found = new ArrayList<>();
+        SqliteSession.Cursor<User> users = session.cursor(ALL, UserRows::user);
+        try {
+            for (Optional<User> user = users.next(); user.isPresent(); user = users.next()) {
+                user.filter(each -> each.handle().folded().equals(handle.folded()))
+                        .ifPresent(found::add);
+            }
+        } finally {
+            users.close();
+        }
+        return found;
     }
 
     static List<User> withSharedHandles(SqliteSession session, int limit) throws SQLException {

@@ -15,6 +15,8 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.SnapshotManifest;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -108,6 +110,23 @@ final class SqliteLinksTest {
             assertThat(store.links(ROOM, 1, 10))
                     .extracting(RoomLink::place)
                     .containsExactly(after.head().orElseThrow());
+        }
+    }
+
+    @Test
+    void snapshotOfTheSecondSchemaIsThatOfTheUpgradedStore() throws SQLException {
+        fill(2);
+        EarlierSchema.takeBackToTheSecond(file);
+        SnapshotManifest before = manifest();
+
+        SqliteStore.open(file, PATIENT).close();
+
+        assertThat(before).isEqualTo(manifest());
+    }
+
+    private SnapshotManifest manifest() {
+        try (SqliteSnapshotSource source = SqliteSnapshotSource.open(file, PATIENT)) {
+            return SnapshotManifest.of(source, (step, done, total) -> {}, ProgressListener.Step.CHECK_SOURCE);
         }
     }
 
