@@ -22,7 +22,7 @@ import java.util.zip.ZipInputStream;
  */
 public record ReleaseFixture(String store, Path directory) {
     /**
-     * What the release answered to a GET with bus-auth {@code off}.
+     * The answer of the release to a GET, with bus-auth {@code off}.
      *
      * @param caller the name of one of the fixture's people
      */

@@ -1,0 +1,40 @@
+package io.unibus.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.node.ReleaseFixture;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomLinks;
+import io.unibus.protocol.chain.RoomLink;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Opens a state directory that a release really wrote. No node runs, so nothing can be fetched anew. */
+final class ReleasedStateDirectoryTest {
+    @ParameterizedTest
+    @ValueSource(strings = "0.1")
+    void directoryHasTheChainsThatItsPeerSigned(String version, @TempDir Path directory) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
+        List<ReleaseFixture.Answer> chains = fixture.answers().stream()
+                .filter(answer -> answer.path().endsWith("/links") && answer.status() == 200)
+                .toList();
+
+        try (StateDirectory state =
+                StateDirectory.open(StateDirectory.pathBeside(fixture.seed("alice")), Duration.ZERO)) {
+            assertThat(chains).hasSizeGreaterThanOrEqualTo(2).allSatisfy(chain -> {
+                RoomId room = new RoomId(chain.path().split("/", -1)[2]);
+                RoomLinks served =
+                        RoomLinks.fromJson(JsonObject.parse(chain.body().getBytes(StandardCharsets.UTF_8)));
+
+                assertThat(state.pins().links(room, 1).stream().map(RoomLink::encoded))
+                        .isEqualTo(served.links());
+            });
+        }
+    }
+}

@@ -1,0 +1,196 @@
+package io.unibus.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.From;
+import io.unibus.client.MessageHistory;
+import io.unibus.client.RoomMessage;
+import io.unibus.client.RoomSecret;
+import io.unibus.client.UnibusClient;
+import io.unibus.node.cli.CommandRun;
+import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomKey;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Opens what each release really stored, and compares it with what that release itself read. */
+final class ReleasedDataIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"0.0, sqlite", "0.1, sqlite", "0.1, kv"})
+    void nodeHasTheRecordsOfTheRelease(String version, String store) throws Exception {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+
+        try (TestNode node = fixture.startNode()) {
+            assertSameAnswers(fixture, node);
+            assertSameSnapshot(fixture, fixture.dataDir());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv"})
+    void snapshotsAreImportedWhole(String version, String store) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        Path restored = directory.resolve("restored");
+
+        run("snapshot import " + directory.resolve("sealed.unibus") + " --identity " + fixture.seed("alice")
+                + " --data-dir " + restored);
+
+        assertSameSnapshot(fixture, restored);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.0", "0.1"})
+    void commandsReadADatabaseBeforeTheFirstStartAndLeaveItAsItIs(String version) throws IOException {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
+        Path database = fixture.dataDir().resolve("unibus.db");
+        byte[] before = Files.readAllBytes(database);
+        String users = fixture.answers().get(0).body();
+
+        assertSameSnapshot(fixture, fixture.dataDir());
+        assertThat(run("user list --json --data-dir " + fixture.dataDir())).isEqualTo(users);
+        assertThat(run("user show DAVE --json --data-dir " + fixture.dataDir()))
+                .contains("\"dave\"", "\"revoked\"")
+                .isSubstringOf(users);
+
+        assertThat(database).hasBinaryContent(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.0"})
+    void databaseIsMigratedToAClusterBeforeTheFirstStart(String version) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
+        Path target = directory.resolve("target");
+
+        try (TestNode node = TestNode.start(target, Map.of(NodeOption.STORE, "kv"))) {
+            run("migrate-to-kv --db " + fixture.dataDir().resolve("unibus.db") + " --replicas 1 --nats-url "
+                    + node.bus() + " --cluster-key " + target.resolve("cluster.key"));
+
+            assertSameSnapshot(fixture, target);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1, sqlite", "0.1, kv"})
+    void peerReadsTheHistoryAndGoesOnAtItsSavedPosition(String version, String store) throws Exception {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        List<String> stored = Files.readAllLines(directory.resolve("history.jsonl")).stream()
+                .map(line -> describe(json(line)))
+                .toList();
+
+        try (TestNode node = fixture.startNode();
+                UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+            BusRoom log = bob.room("team.log");
+            List<String> read = new ArrayList<>();
+            try (MessageHistory history = log.history(From.beginning())) {
+                history.forEach(message -> read.add(describe(message)));
+            }
+            BlockingQueue<String> unread = new LinkedBlockingQueue<>();
+            log.subscribe(From.saved("listen"), message -> unread.add(describe(message)));
+
+            assertThat(read).hasSize(5).isEqualTo(stored);
+            assertThat(unread.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(stored.get(3));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1"})
+    void clusterKeyGivesTheSameAuthority(String version) throws IOException {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
+
+        assertThat(run("ca --cluster-key " + fixture.dataDir().resolve("cluster.key")))
+                .isEqualTo(Files.readString(directory.resolve("ca.pem")).strip());
+    }
+
+    private void assertSameAnswers(ReleaseFixture fixture, TestNode node) throws Exception {
+        int keys = 0;
+        for (ReleaseFixture.Answer then : fixture.answers()) {
+            HttpRequest request = HttpRequest.newBuilder(node.http().resolve(then.path()))
+                    .header(
+                            "Unibus-Endpoint",
+                            fixture.identity(then.caller()).endpoint().nkey())
+                    .timeout(PATIENCE)
+                    .build();
+            HttpResponse<String> now = http.send(request, HttpResponse.BodyHandlers.ofString());
+
+            assertThat(now.statusCode()).as("%s", then).isEqualTo(then.status());
+            if (then.status() == 200) {
+                assertThat(withoutLaterFields(now.body(), then)).as("%s", then).isEqualTo(then.body());
+                if (then.path().contains("/keys/")) {
+                    RoomKey key = RoomKey.fromJson(json(now.body()));
+                    RoomId room = new RoomId(then.path().split("/", -1)[2]);
+                    RoomSecret.open(key.sealedKey(), room, key.epoch(), fixture.identity(then.caller()));
+                    keys++;
+                }
+            }
+        }
+        assertThat(keys).as("keys that were opened").isGreaterThanOrEqualTo(6);
+    }
+
+    /** Leaves out {@code joined_at} where the release did not send it: 0.1 added it to a member's list of rooms. */
+    private static String withoutLaterFields(String body, ReleaseFixture.Answer then) {
+        return then.body().contains("joined_at") ? body : body.replaceAll(",\"joined_at\":\"[^\"]*\"", "");
+    }
+
+    private void assertSameSnapshot(ReleaseFixture fixture, Path dataDir) {
+        String now = run("snapshot export " + directory.resolve("now.unibus") + " --json --data-dir " + dataDir);
+        String then = run("snapshot verify " + fixture.snapshot() + " --json");
+
+        assertThat(json(now).requiredString("digest")).isEqualTo(json(then).requiredString("digest"));
+    }
+
+    private static String describe(JsonObject message) {
+        return String.join(
+                " ",
+                message.requiredString("id"),
+                message.requiredString("sender_name"),
+                message.requiredString("sent_at"),
+                Long.toString(message.requiredLong("position")),
+                message.requiredString("text"));
+    }
+
+    private static String describe(RoomMessage message) {
+        return String.join(
+                " ",
+                message.id(),
+                message.senderName().orElseThrow().value(),
+                message.sentAt().toString(),
+                Long.toString(message.position().orElseThrow()),
+                message.text());
+    }
+
+    private static JsonObject json(String text) {
+        return JsonObject.parse(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String run(String words) {
+        CommandRun run = CommandRun.of(words);
+        assertThat(run.exitCode()).as("%s: %s", words, run.err()).isZero();
+        return run.out().strip();
+    }
+}
