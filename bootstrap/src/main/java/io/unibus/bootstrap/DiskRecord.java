@@ -2,6 +2,7 @@ package io.unibus.bootstrap;
 
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.StoredFormat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -34,6 +35,8 @@ public record DiskRecord(
 
     /** The id for clusters of earlier builds, which had none. */
     static final String UNNAMED = "unnamed";
+
+    static final StoredFormat FORMAT = new StoredFormat("disk-record", 1);
 
     /** With a smaller difference between their marks, two disks may have stopped together. */
     private static final Duration OLDER = Duration.ofMinutes(1);
@@ -117,6 +120,7 @@ public record DiskRecord(
 
     byte[] toJson() {
         return JsonWriter.object(json -> {
+            FORMAT.writeField(json);
             json.field("disk", disk);
             cluster.ifPresent(id -> json.field("cluster", id));
             json.field("served", served);
@@ -129,8 +133,7 @@ public record DiskRecord(
     }
 
     /** @throws IllegalArgumentException or {@link java.time.DateTimeException} when the JSON is not a valid record */
-    static DiskRecord parse(byte[] json) {
-        JsonObject object = JsonObject.parse(json);
+    static DiskRecord parse(JsonObject object) {
         Map<String, Instant> buckets = new TreeMap<>();
         object.stringMap("buckets").forEach((name, time) -> buckets.put(name, Instant.parse(time)));
         return new DiskRecord(

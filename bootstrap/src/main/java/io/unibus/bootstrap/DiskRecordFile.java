@@ -1,5 +1,7 @@
 package io.unibus.bootstrap;
 
+import io.unibus.protocol.JsonObject;
+import io.unibus.store.errors.StoreUnusableException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -36,12 +38,17 @@ public final class DiskRecordFile {
      * @param hasStreams whether the directory contains buckets. If there is no record, these were created by an earlier
      *     build
      * @throws BootstrapException when the file cannot be read or written
+     * @throws StoreUnusableException when a newer unibus has written it
      */
     public static DiskRecordFile open(Path dataDirectory, boolean hasStreams) {
         Path file = dataDirectory.resolve(NAME);
         try {
             if (Files.exists(file)) {
-                return new DiskRecordFile(file, DiskRecord.parse(Files.readAllBytes(file)));
+                JsonObject json = JsonObject.parse(Files.readAllBytes(file));
+                DiskRecord.FORMAT.refusal(file.toString(), json).ifPresent(refusal -> {
+                    throw new StoreUnusableException(refusal, null);
+                });
+                return new DiskRecordFile(file, DiskRecord.parse(json));
             }
             byte[] id = new byte[ID_BYTES];
             new SecureRandom().nextBytes(id);

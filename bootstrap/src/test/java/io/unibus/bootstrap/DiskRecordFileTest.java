@@ -25,6 +25,7 @@ class DiskRecordFileTest {
 
         assertThat(made.disk()).matches("[0-9a-f]{32}");
         assertThat(made.cluster()).isEmpty();
+        assertThat(directory.resolve("cluster.json")).content().startsWith("{\"format_version\":1,");
         assertThat(DiskRecordFile.open(directory, true).record()).isEqualTo(made);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve("cluster.json"))))
                 .isEqualTo("rw-------");

@@ -55,19 +55,28 @@ public final class StateDirectory implements AutoCloseable {
      * Opens a directory; creates it when it does not exist.
      *
      * @param patience how long to wait while another process uses it
-     * @throws StateDirectoryException when another process still uses it, it is accessible to others than its owner, or
-     *     it cannot be created or read
+     * @throws StateDirectoryException when another process still uses it, it is accessible to others than its owner, a
+     *     newer unibus has written it, or it cannot be created or read
      */
     public static StateDirectory open(Path directory, Duration patience) {
         try {
             createIfMissing(directory);
+            StateFormat format = new StateFormat(directory);
+            format.requireKnown();
             requirePrivate(directory);
             Path rooms = directory.resolve("rooms");
             createIfMissing(rooms);
             Path path = directory.toRealPath();
             Path roomsPath = path.resolve(rooms.getFileName());
-            return new StateDirectory(
+            StateDirectory state = new StateDirectory(
                     path, lock(path, patience), new FilePins(roomsPath), new FileRoomMemory(path, roomsPath));
+            try {
+                format.claim(); // checks again: the process that had the lock may have been a newer one
+            } catch (StateDirectoryException e) {
+                state.close();
+                throw e;
+            }
+            return state;
         } catch (IOException e) {
             throw new StateDirectoryException("cannot use the state directory " + directory + ": " + e, e);
         }

@@ -57,6 +57,40 @@ final class StateDirectoryTest {
     }
 
     @Test
+    void versionIsRecordedAgainIfALossOfPowerLeftItBlank() throws IOException {
+        StateDirectory.open(directory, Duration.ZERO).close();
+        Path version = directory.resolve("format-version");
+        assertThat(version).hasContent("unibus-state-directory-1");
+        Files.write(version, new byte[25]);
+
+        StateDirectory.open(directory, Duration.ZERO).close();
+
+        assertThat(version).hasContent("unibus-state-directory-1");
+    }
+
+    @Test
+    void directoryOfANewerUnibusIsRefusedAndNotChanged() throws IOException {
+        Path version = Files.createDirectory(directory).resolve("format-version");
+        Files.writeString(version, "unibus-state-directory-2\n");
+
+        assertThatExceptionOfType(StateDirectoryException.class)
+                .isThrownBy(() -> StateDirectory.open(directory, Duration.ZERO))
+                .withMessage("the state directory " + directory + " has format version 2, newer than the 1 that this"
+                        + " unibus knows: use the unibus that wrote it, or a newer one; it was not changed");
+        assertThat(directory.toFile().list()).containsExactly("format-version");
+        assertThat(version).hasContent("unibus-state-directory-2");
+    }
+
+    @Test
+    void directoryOfAnUnknownFormatIsRefused() throws IOException {
+        Files.writeString(Files.createDirectory(directory).resolve("format-version"), "unibus-data-directory-1\n");
+
+        assertThatExceptionOfType(StateDirectoryException.class)
+                .isThrownBy(() -> StateDirectory.open(directory, Duration.ZERO))
+                .withMessageContaining("names no format of a state directory");
+    }
+
+    @Test
     void aDirectoryThatOthersMayEnterIsRefused() throws IOException {
         Files.createDirectory(directory);
         for (String mode : List.of("rwxr-x---", "rwx-----x", "rwx---r--")) {

@@ -74,6 +74,7 @@ public final class Node {
         DataDirectory directory = DataDirectory.open(config.dataDir());
         shutdown.add("lock", STEP_LIMIT, directory::close);
         directory.lock();
+        directory.recordFormat();
 
         NodeBus bus = components.bus();
         shutdown.add("nats-server", LONG_STEP_LIMIT, bus::close);

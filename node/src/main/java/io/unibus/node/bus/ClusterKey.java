@@ -4,6 +4,7 @@ import io.unibus.client.SecretFile;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
+import io.unibus.protocol.StoredFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterKey {
     private static final Logger log = LoggerFactory.getLogger(ClusterKey.class);
 
-    private static final String PREFIX = "unibus-cluster-key-1:";
+    private static final StoredFormat FORMAT = new StoredFormat("cluster-key", 1);
+    private static final String PREFIX = FORMAT.tag() + ":";
     private static final int BYTES = 32;
     private static final int MOST_BYTES = 1024;
     private static final Pattern FORM = Pattern.compile(PREFIX + "[A-Za-z0-9_-]{43}");
@@ -133,8 +135,9 @@ public final class ClusterKey {
         if (!FORM.matcher(line).matches()) {
             throw new FatalException(
                     ExitCode.CONFIGURATION,
-                    file + " is not a cluster key: it must hold one line that begins with " + PREFIX
-                            + ". Copy it again from a node of the cluster");
+                    FORMAT.refusal("the cluster key " + file, line)
+                            .orElse(file + " is not a cluster key: it must hold one line that begins with " + PREFIX
+                                    + ". Copy it again from a node of the cluster"));
         }
         return new ClusterKey(Base64.getUrlDecoder().decode(line.substring(PREFIX.length())));
     }

@@ -8,9 +8,11 @@ import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.StoredFormat;
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.Integrity;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotManifest;
 import java.io.FilterInputStream;
@@ -229,6 +231,11 @@ final class SnapshotCommand extends BaseCommand {
 
     /** The snapshot file that a command reads, and the identity that decrypts it. */
     static final class SnapshotSourceFile {
+        /** The format that {@link SealedStream#MAGIC} names. */
+        private static final StoredFormat SEALED = new StoredFormat("sealed", 1);
+
+        private static final int MAX_TAG_BYTES = 32;
+
         @Parameters(paramLabel = "FILE", description = "The file that `unibus snapshot export` made.")
         @SuppressWarnings("NullAway.Init") // set by picocli
         private Path file;
@@ -244,7 +251,11 @@ final class SnapshotCommand extends BaseCommand {
         }
 
         private SnapshotFile.Coding coding() {
-            if (!isSealed()) {
+            String beginning = beginning();
+            SEALED.refusal("the encrypted snapshot " + file, beginning).ifPresent(refusal -> {
+                throw new SnapshotException(refusal);
+            });
+            if (!beginning.startsWith(SealedStream.MAGIC)) {
                 return SnapshotFile.Coding.PLAIN;
             }
             Path seed = identity;
@@ -255,12 +266,11 @@ final class SnapshotCommand extends BaseCommand {
             return decryptedWith(Identity.load(seed));
         }
 
-        private boolean isSealed() {
+        private String beginning() {
             try (InputStream in = Files.newInputStream(file)) {
-                return new String(in.readNBytes(SealedStream.MAGIC.length()), StandardCharsets.ISO_8859_1)
-                        .equals(SealedStream.MAGIC);
+                return new String(in.readNBytes(MAX_TAG_BYTES), StandardCharsets.ISO_8859_1);
             } catch (IOException e) {
-                return false; // opening the snapshot reports the reason
+                return ""; // opening the snapshot reports the reason
             }
         }
     }

@@ -158,6 +158,8 @@ public final class ClusterKeeper implements AutoCloseable {
             throw new FatalException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()), e);
         } catch (BootstrapException e) {
             throw new FatalException(ExitCode.UNAVAILABLE, e.getMessage(), e);
+        } catch (StoreUnusableException e) {
+            throw new FatalException(ExitCode.CONFIGURATION, String.valueOf(e.getMessage()), e);
         }
     }
 

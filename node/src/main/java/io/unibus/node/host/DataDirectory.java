@@ -137,7 +137,8 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Opens the directory, and creates it if it does not exist.
      *
-     * @throws FatalException when it belongs to another user, others may write to it, or it cannot be used
+     * @throws FatalException when it belongs to another user, others may write to it, a newer unibus has written it, or
+     *     it cannot be used
      */
     public static DataDirectory open(Path path) {
         return open(path, HostUser.id());
@@ -149,6 +150,7 @@ public final class DataDirectory implements AutoCloseable {
                 Files.createDirectories(path, OWNER_DIRECTORY);
             }
             requireOwner(path, user);
+            DataFormat.requireKnown(path);
             makePrivate(path);
             if (!Files.isWritable(path)) {
                 throw Files.getFileStore(path).isReadOnly()
@@ -244,6 +246,15 @@ public final class DataDirectory implements AutoCloseable {
             channel.truncate(0);
             channel.write(
                     ByteBuffer.wrap(describe(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)));
+        } catch (IOException e) {
+            throw unusable(path, e);
+        }
+    }
+
+    /** Records the version of the directory's format, if it names none yet. Call it after {@link #lock}. */
+    public void recordFormat() {
+        try {
+            DataFormat.record(path);
         } catch (IOException e) {
             throw unusable(path, e);
         }

@@ -3,6 +3,7 @@ package io.unibus.store.transfer;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.StoredFormat;
 import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.sqlite.MigrationMarkers;
 import java.io.IOException;
@@ -23,10 +24,15 @@ import java.util.UUID;
  * @param begun the time when the first run began
  */
 record MigrationJournal(String name, Instant begun) {
+    private static final StoredFormat FORMAT = new StoredFormat("migration-journal", 1);
+
     static Optional<MigrationJournal> read(Path database) {
         Path file = MigrationMarkers.migrating(database);
         try {
             JsonObject json = JsonObject.parse(Files.readAllBytes(file));
+            FORMAT.refusal(file.toString(), json).ifPresent(refusal -> {
+                throw new SnapshotException(refusal);
+            });
             return Optional.of(new MigrationJournal(json.requiredString("migration"), json.requiredInstant("begun")));
         } catch (NoSuchFileException e) {
             return Optional.empty();
@@ -68,6 +74,7 @@ record MigrationJournal(String name, Instant begun) {
 
     private byte[] toJson() {
         return JsonWriter.object(json -> {
+            FORMAT.writeField(json);
             json.field("migration", name);
             json.field("begun", begun);
         });

@@ -3,6 +3,7 @@ package io.unibus.store.transfer;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.StoredFormat;
 import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.sqlite.MigrationMarkers;
 import java.io.IOException;
@@ -20,6 +21,8 @@ import java.util.Optional;
  * @param source the digest of the migrated control plane
  */
 public record MigrationMarker(Instant at, String source) {
+    private static final StoredFormat FORMAT = new StoredFormat("migration-marker", 1);
+
     /** Returns the path of the marker, whether or not it exists. */
     public static Path of(Path database) {
         return MigrationMarkers.migrated(database);
@@ -30,6 +33,9 @@ public record MigrationMarker(Instant at, String source) {
         Path file = of(database);
         try {
             JsonObject json = JsonObject.parse(Files.readAllBytes(file));
+            FORMAT.refusal(file.toString(), json).ifPresent(refusal -> {
+                throw new SnapshotException(refusal);
+            });
             return Optional.of(new MigrationMarker(json.requiredInstant("at"), json.requiredString("source")));
         } catch (NoSuchFileException e) {
             return Optional.empty();
@@ -45,6 +51,7 @@ public record MigrationMarker(Instant at, String source) {
     void write(Path database) {
         Path file = of(database);
         byte[] content = JsonWriter.object(json -> {
+            FORMAT.writeField(json);
             json.field("at", at);
             json.field("source", source);
         });
