@@ -12,8 +12,9 @@
   <description>The bundled nats-server: built into the jar, run and supervised as a child process.</description>
 
   <properties>
-    <!-- A nats-server of one's own, for machines without Debian's archive: -Dnats-server.binary=/path -->
+    <!-- A nats-server of one's own: -Dnats-server.binary=/path. dev/fetch-nats-server lists the other sources. -->
     <nats-server.binary/>
+    <nats-server.releases>https://github.com/nats-io/nats-server/releases/download</nats-server.releases>
     <!-- "native", or a list of Linux architectures. -->
     <nats-server.architectures>native</nats-server.architectures>
   </properties>
@@ -66,6 +67,7 @@
                 <argument>stage=${project.build.directory}/nats-server</argument>
                 <argument>architectures=${nats-server.architectures}</argument>
                 <argument>binary=${nats-server.binary}</argument>
+                <argument>releases=${nats-server.releases}</argument>
                 <argument>offline=${settings.offline}</argument>
               </arguments>
             </configuration>
