@@ -47,6 +47,9 @@
     <excluded.unit.tests/>
     <!-- Most tests end before Java's second compiler has paid off. -->
     <test.jit.arguments>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit.arguments>
+    <!-- Failsafe does not look at -DskipTests by itself. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- Set by the profile "coverage". -->
     <coverage.jvm.arguments/>
     <!-- sqlite-jdbc loads native code: JDK 24 and newer warn without it, JDK 17 accepts it. -->
@@ -545,6 +548,79 @@
       <properties>
         <excluded.unit.tests/>
       </properties>
+    </profile>
+    <profile>
+      <!--
+        For bin/unibus: the executable jar and nothing else. Checks and tests are taken out and not just skipped, so that a
+        first build does not download their tools.
+      -->
+      <id>launcher</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+      </properties>
+      <build>
+        <!-- Apart, or the next whole build would find these classes up to date and not check them. -->
+        <directory>${project.basedir}/target/launcher</directory>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <!-- Without -Werror: a newer JDK may warn of more. -->
+              <compilerArgs combine.self="override">
+                <arg>-XDstringConcat=inline</arg>
+              </compilerArgs>
+              <annotationProcessorPaths combine.self="override"/>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>format</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>declared-and-used</id>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- What is published beside the jars: sources, Javadoc, and a list of everything that is inside (SBOM). -->

@@ -157,6 +157,7 @@
               <!-- Another name than the plain jar's, so that the file is replaced and never written into: a running
                    node has it open. -->
               <finalName>unibus</finalName>
+              <outputDirectory>${project.basedir}/target</outputDirectory>
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
                 <filter>
@@ -243,7 +244,7 @@
                   <dependency>org.ow2.asm:asm</dependency>
                 </classpath>
                 <argument>${project.basedir}/../dev/UpgradeClasses.java</argument>
-                <argument>${project.build.directory}/unibus.jar</argument>
+                <argument>${project.basedir}/target/unibus.jar</argument>
               </arguments>
             </configuration>
           </execution>

@@ -112,21 +112,57 @@ final class LauncherIT {
 
     @Test
     void classDataOfTheFirstBuildIsThatOfLaterCommands() throws IOException {
-        Path clone = directory.resolve("clone");
-        Path launcher = Files.createDirectories(clone.resolve("bin")).resolve("unibus");
-        Files.copy(Unibus.root().resolve("bin/unibus"), launcher);
-        Path target = clone.resolve("node/target");
-        Path tools = directory.resolve("jdk/bin");
-        Path mvn = Files.writeString(tools.resolve("mvn"), "#!/bin/sh\n: >'" + target + "/unibus.jar'\n");
-        Files.setPosixFilePermissions(mvn, PosixFilePermissions.fromString("rwxr-xr-x"));
-        String path = "PATH=" + tools + ":" + System.getenv("PATH");
-        String[] command = {"env", "-i", path, launcher.toString(), "version"};
+        String[] command = inCloneWhereMavenDoes(": >\"$CLONE/node/target/unibus.jar\"");
+        Path target = directory.resolve("clone/node/target");
 
         assertThat(output(command)).contains("unibus: building");
         String afterFirst = output("ls", target.toString());
         assertThat(output(command)).doesNotContain("unibus: building");
 
         assertThat(afterFirst).contains(".jsa").isEqualTo(output("ls", target.toString()));
+    }
+
+    @Test
+    void buildShowsItsStepsAndKeepsTheRestInALog() throws IOException {
+        String[] command = inCloneWhereMavenDoes("""
+                echo '[INFO] Building unibus protocol 0.2.0          [2/7]'
+                echo '[INFO] Copying 1 resource'
+                echo '[ERROR] no space left'
+                exit 1""");
+        Path log = directory.resolve("clone/node/target/build.log");
+
+        assertThat(output(command))
+                .contains("unibus: [2/7] protocol\n", "[ERROR] no space left", "the build failed", log.toString())
+                .doesNotContain("Copying", "-jar");
+        assertThat(log).content().contains("Copying 1 resource");
+    }
+
+    @Test
+    void otherNatsServerIsPassedToANewBuild() throws IOException {
+        String[] command = inCloneWhereMavenDoes("""
+                cd "$CLONE" && mkdir -p embedded-nats/.nats-server/any
+                cp "$NATS_SERVER_BINARY" embedded-nats/.nats-server/any/nats-server && echo >node/target/unibus.jar""", "NATS_SERVER_BINARY=own-server");
+
+        Files.writeString(directory.resolve("own-server"), "one");
+        assertThat(output(command)).contains("unibus: building", "-jar");
+        assertThat(output(command)).doesNotContain("unibus: building");
+        Files.writeString(directory.resolve("own-server"), "another");
+        assertThat(output(command)).contains("unibus: building", "-jar");
+    }
+
+    /** Returns the command that runs the launcher of an empty source tree, from the directory above it. */
+    private String[] inCloneWhereMavenDoes(String script, String... variables) throws IOException {
+        Path clone = directory.resolve("clone");
+        Path launcher = Files.createDirectories(clone.resolve("bin")).resolve("unibus");
+        Files.copy(Unibus.root().resolve("bin/unibus"), launcher);
+        Path tools = directory.resolve("jdk/bin");
+        Path mvn = Files.writeString(tools.resolve("mvn"), "#!/bin/sh\n" + script + "\n");
+        Files.setPosixFilePermissions(mvn, PosixFilePermissions.fromString("rwxr-xr-x"));
+        List<String> command = new ArrayList<>(List.of("env", "-i", "-C", directory.toString(), "CLONE=" + clone));
+        command.add("PATH=" + tools + ":" + System.getenv("PATH"));
+        command.addAll(List.of(variables));
+        command.addAll(List.of(launcher.toString(), "version"));
+        return command.toArray(String[]::new);
     }
 
     @Test
