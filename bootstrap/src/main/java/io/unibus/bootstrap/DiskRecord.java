@@ -33,7 +33,7 @@ public record DiskRecord(
         boolean diverged,
         Map<String, Instant> buckets) {
 
-    /** The id for clusters of earlier builds, which had none. */
+    /** The id for clusters of unibus 0.0, which had none. */
     static final String UNNAMED = "unnamed";
 
     static final StoredFormat FORMAT = new StoredFormat("disk-record", 1);

@@ -35,8 +35,8 @@ public final class DiskRecordFile {
     /**
      * Reads the record, or creates one if there is none.
      *
-     * @param hasStreams whether the directory contains buckets. If there is no record, these were created by an earlier
-     *     build
+     * @param hasStreams whether the directory contains buckets. If there is no record, these were created by
+     *     unibus 0.0
      * @throws BootstrapException when the file cannot be read or written
      * @throws StoreUnusableException when a newer unibus has written it
      */

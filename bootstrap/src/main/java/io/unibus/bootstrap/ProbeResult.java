@@ -39,7 +39,7 @@ public record ProbeResult(PeerAddress peer, Status status, String serverName, St
                     case REACHABLE -> " (" + serverName + ") answers";
                     case REFUSED -> " refuses connections";
                     case STRANGER ->
-                        " is not a node of this cluster: it has another cluster key, an earlier version, or a"
+                        " is not a node of this cluster: it runs unibus 0.0, or has another cluster key or a"
                                 + " certificate without this name";
                     case PAUSED -> " accepts connections but does not answer";
                     case UNKNOWN -> " could not be probed: its name cannot be resolved, or there was no time";

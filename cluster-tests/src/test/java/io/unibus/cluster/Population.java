@@ -40,7 +40,7 @@ import java.util.stream.IntStream;
 
 /**
  * Users and rooms that a store gets before the clients of a test come. One identity owns all rooms, and each room has
- * some of the users as members, with their sealed keys. Every other room has a chain; the rest are of an earlier build.
+ * some of the users as members, with their sealed keys. Every other room has a chain; the rest are as 0.0 made them.
  */
 final class Population implements SnapshotSource {
     private static final int MEMBERS = 4;

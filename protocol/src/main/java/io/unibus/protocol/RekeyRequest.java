@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * @param keys the new key sealed to each remaining member, with none missing and none extra
  * @param remove members to remove in the same step
  * @param link in a room with a signed chain, the link that begins the epoch and removes these members. In an encrypted
- *     room that an earlier version created without a chain, the first link, which names the remaining members
+ *     room that unibus 0.0 created without a chain, the first link, which names the remaining members
  */
 public record RekeyRequest(
         Epoch epoch, SortedMap<Endpoint, SealedKey> keys, SortedSet<Endpoint> remove, Optional<EncodedLink> link) {

@@ -253,7 +253,7 @@ public final class JoinResponder implements AutoCloseable {
 
     private Optional<Boolean> holdsMark(DiskRecord asking) {
         if (asking.mark().isEmpty()) {
-            return Optional.of(true); // it served for a moment, or by an earlier build
+            return Optional.of(true); // it served for a moment, or with unibus 0.0
         }
         DiskRecord.Mark mark = asking.mark().get();
         @Nullable Look last = looks.get(asking.disk());

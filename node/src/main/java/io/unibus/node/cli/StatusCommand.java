@@ -110,7 +110,7 @@ final class StatusCommand extends BaseCommand implements Callable<Integer> {
         });
     }
 
-    /** Prints addresses, data directory and number of records. Nodes of earlier builds do not report the last two. */
+    /** Prints addresses, data directory and number of records. Nodes of unibus 0.0 do not report the last two. */
     private void printLocation(URI asked, JsonObject status) {
         JsonObject nats = status.object("nats").orElseThrow();
         printLine("HTTP " + asked + ", bus " + nats.requiredString("address") + ", bus-auth "

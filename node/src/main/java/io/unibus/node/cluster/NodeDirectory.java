@@ -62,7 +62,7 @@ public final class NodeDirectory {
                         name.equals(config.name()) ? new Rejection.NodeAlive(name) : new Rejection.NodeNotFound(name)));
     }
 
-    /** Converts a heartbeat. Returns nothing for a node of an earlier build, whose heartbeat has no URL of the bus. */
+    /** Converts a heartbeat. Returns nothing for a node of unibus 0.0, whose heartbeat has no URL of the bus. */
     private static Optional<BusNode> node(Heartbeat heartbeat) {
         try {
             return Optional.of(

@@ -337,7 +337,7 @@ final class SqliteSchema {
             return; // another process has upgraded the schema
         }
         List<String> migration = MIGRATIONS.get(version);
-        // An earlier build that ran during the upgrade may have reset the version afterwards.
+        // A unibus 0.0 that ran during the upgrade may have reset the version afterwards.
         if (!migration.equals(FOLDED_HANDLES) || !session.exists(HAS_FOLDED_HANDLES)) {
             for (String statement : migration) {
                 session.execute(statement);

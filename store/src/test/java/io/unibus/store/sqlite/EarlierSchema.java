@@ -9,7 +9,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts databases to the schema of an earlier build. */
+/** Converts databases to an earlier version of the schema. */
 final class EarlierSchema {
     private EarlierSchema() {}
 
