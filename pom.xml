@@ -42,8 +42,8 @@
     <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.checks>
     <!-- Classes of tests that run at once: most wait for servers. A property of Surefire and Failsafe. -->
     <forkCount>2</forkCount>
-    <!-- JUnit's tag of integration tests that the profile "long" adds. -->
-    <excluded.tests>long</excluded.tests>
+    <!-- JUnit's tags of the integration tests that the profiles of these names add. -->
+    <excluded.tests>long,exhaustive</excluded.tests>
     <excluded.unit.tests/>
     <!-- Most tests end before Java's second compiler has paid off. -->
     <test.jit.arguments>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit.arguments>
@@ -510,8 +510,44 @@
 
   <profiles>
     <profile>
-      <!-- All integration tests, also those that take long. A test that is named with -Dit.test runs in any case. -->
+      <!-- Adds the integration tests that take long: each kind of fault once. -->
       <id>long</id>
+      <properties>
+        <excluded.tests>exhaustive</excluded.tests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- All tests: also the variants of each fault, and more repetitions. -->
+      <id>exhaustive</id>
+      <properties>
+        <excluded.tests/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <unibus.bot.kills>5</unibus.bot.kills>
+                <unibus.failovers>3</unibus.failovers>
+                <unibus.kill.rounds>6</unibus.kill.rounds>
+                <unibus.load.seconds>8</unibus.load.seconds>
+                <unibus.migration.kills>4</unibus.migration.kills>
+                <unibus.orphan.rounds>10</unibus.orphan.rounds>
+                <unibus.races>50</unibus.races>
+                <unibus.removals>2</unibus.removals>
+                <unibus.renewals>2</unibus.renewals>
+                <unibus.revocations>5</unibus.revocations>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- An integration test that is named with -Dit.test runs whatever its tag. -->
+      <id>named-it</id>
       <activation>
         <property>
           <name>it.test</name>

@@ -106,16 +106,53 @@
 
   <profiles>
     <profile>
-      <id>long</id>
+      <!-- Two classes run at once, and after them those with the tag "alone", one at a time. -->
+      <id>unnamed-it</id>
+      <activation>
+        <property>
+          <name>!it.test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration>
+                  <excludedGroups>alone,${excluded.tests}</excludedGroups>
+                </configuration>
+              </execution>
+              <execution>
+                <!-- Classes that load their nodes, or hold them to a time, need both processors of a small machine. -->
+                <id>alone</id>
+                <goals>
+                  <goal>integration-test</goal>
+                </goals>
+                <configuration>
+                  <groups>alone</groups>
+                  <forkCount>1</forkCount>
+                  <!-- Clients under load encrypt and sign, which is slow without the second compiler. -->
+                  <argLine>${test.jvm.arguments} -XX:+UseSerialGC</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Classes that are named with -Dit.test all run as those with the tag "alone" do. -->
+      <id>named-it</id>
       <activation>
         <property>
           <name>it.test</name>
         </property>
       </activation>
       <properties>
-        <!-- A class needs both processors of a small machine for its nodes. -->
         <forkCount>1</forkCount>
-        <!-- Clients under load encrypt and sign, which is slow without the second compiler. -->
         <test.jit.arguments>-XX:+UseSerialGC</test.jit.arguments>
       </properties>
     </profile>

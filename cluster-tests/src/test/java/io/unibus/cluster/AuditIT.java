@@ -113,6 +113,7 @@ final class AuditIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void nodeThatWasDownWritesWhatHasChangedMeanwhile() {
         cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         cluster.awaitReplicas(3);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A bot that handles a hundred messages a second is killed again and again, and misses none. */
 @Tag("long")
+@Tag("alone")
 final class BotKillIT {
     private static final Duration PAUSE = Duration.ofMillis(10);
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -86,6 +87,7 @@ final class BotKillIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void whatIsTooOldIsNotHandled() throws Exception {
         int said = speakWhileKilling(SHORT_AGE);
 

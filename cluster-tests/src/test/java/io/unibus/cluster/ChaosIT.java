@@ -20,6 +20,7 @@ import org.opentest4j.TestAbortedException;
  * Takes half a minute by default, and longer with {@code -Dunibus.chaos.minutes}.
  */
 @Tag("long")
+@Tag("alone")
 final class ChaosIT {
     private static final int CLIENTS = 5;
     private static final int NODES = 3;

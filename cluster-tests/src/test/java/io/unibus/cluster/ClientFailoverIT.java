@@ -37,6 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Peers on three nodes speak in a room with history while one of their nodes dies, and go on. */
 @Tag("long")
+@Tag("alone")
 final class ClientFailoverIT {
     private static final Duration PAUSE = Duration.ofMillis(15);
     private static final Duration BEFORE = Duration.ofSeconds(2);

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * or of a node that hangs, all of them are connected again without being restarted.
  */
 @Tag("long")
+@Tag("alone")
 final class ClientReturnIT {
     private static final int EACH = 20;
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -168,6 +169,7 @@ final class ClientReturnIT {
 
     /** Its server ends meanwhile, and nobody starts it again until the node goes on. */
     @Test
+    @Tag("exhaustive")
     void allAreBackAfterANodeHung() {
         cluster.node(2).pauseJvm();
         try {

@@ -32,6 +32,7 @@ final class ClusterFormationIT {
     private final AtomicInteger rooms = new AtomicInteger();
 
     @Test
+    @Tag("exhaustive")
     void nodesFormAClusterInEveryOrderOfStart() {
         Cluster cluster = scenario.aCluster().withNodes(3).prepare();
         List<List<Integer>> orders = new ArrayList<>(ORDERS);

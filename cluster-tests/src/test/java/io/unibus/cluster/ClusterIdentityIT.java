@@ -137,6 +137,7 @@ final class ClusterIdentityIT {
 
     @ParameterizedTest
     @MethodSource("losses")
+    @Tag("exhaustive")
     void nobodyServesLessThanWasAcknowledged(Loss loss) {
         Cluster cluster = scenario.aCluster().withNodes(loss.nodes()).start().awaitReady();
         serveSomething(cluster);
@@ -194,6 +195,7 @@ final class ClusterIdentityIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void nodesServeOnWithTheDisksOfEachOther() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         serveSomething(cluster);
@@ -250,6 +252,7 @@ final class ClusterIdentityIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void oldCopyOfADiskCatchesUp() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         ClusterNode restored = cluster.node(3);
@@ -266,6 +269,7 @@ final class ClusterIdentityIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void oldCopiesOfTwoDisksDoNotOutvoteTheThird() {
         Cluster cluster = clusterWithOldCopiesOfTwoDisks();
         cluster.start();

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * bus-auth {@code enforce}.
  */
 @Tag("long")
+@Tag("alone")
 final class EnforcedClusterIT {
     private static final Duration LOSS_BOUND = Duration.ofSeconds(1);
     private static final Duration GRANT_BOUND = Duration.ofSeconds(2);
@@ -158,6 +159,7 @@ final class EnforcedClusterIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void revocationClosesConnectionsToANodeWhoseJavaProcessIsPaused() throws IOException {
         useSharedCluster();
         IdleConnections crowd = crowd(Settings.crowd());
@@ -349,6 +351,7 @@ final class EnforcedClusterIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void loginsThatWaitAreBoundedAndTold() throws IOException {
         useSharedCluster();
         Identity user = newUser(1);

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The disk of one node of a cluster fills up. */
 @Tag("long")
+@Tag("alone")
 final class FullDiskIT {
     private static final int CLIENTS = 3;
     private static final int FULL = 2;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A store with more records than fit into the memory of a node. */
 @Tag("long")
+@Tag("alone")
 final class HeapLimitIT {
     private static final int ROOMS = 100;
     private static final int MEMBERS = 5_000;

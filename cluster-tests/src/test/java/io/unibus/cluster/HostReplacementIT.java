@@ -91,6 +91,7 @@ final class HostReplacementIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void nodesComeBackUnderTheirNamesWithEmptyDisks() throws Exception {
         Cluster cluster = scenario.aCluster().withNodes(HOSTS).start().awaitReady();
         whileRoomsAreCreated(cluster, cluster.node(1), () -> {
@@ -105,6 +106,7 @@ final class HostReplacementIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void fiveHostsBecomeThree() {
         Cluster cluster = scenario.aCluster().withNodes(5).start().awaitReady();
         cluster.addAdmin(admin.endpoint());
@@ -143,6 +145,7 @@ final class HostReplacementIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void removalDoesNotWaitForAReplacementThatIsNotThere() {
         Cluster cluster = scenario.aCluster().withNodes(HOSTS).start().awaitReady();
         cluster.addAdmin(admin.endpoint());

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Kills the Java process at any moment, and tests that nothing of it is left and nothing that it acknowledged is lost.
  */
 @Tag("long")
+@Tag("alone")
 final class JvmKillIT {
     private static final int WRITERS = 4;
     private static final int LONGEST_START_MILLIS = 1200;

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three nodes go from bus-auth off over soft to enforce, one after the other, while a user reads and writes. */
 @Tag("long")
+@Tag("alone")
 final class ModeRolloutIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration PATIENCE = Duration.ofSeconds(20);

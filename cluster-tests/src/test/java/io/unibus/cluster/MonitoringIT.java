@@ -49,6 +49,7 @@ final class MonitoringIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void otherwiseItsMonitoringIsClosed() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         for (ClusterNode node : cluster.nodes()) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Ends one node at a time under load, in each of several ways, and tests that the others go on and nothing is lost. */
 @Tag("long")
+@Tag("alone")
 final class NodeLossIT {
     private static final List<FaultKind> KINDS =
             List.of(FaultKind.STOP, FaultKind.KILL_JVM, FaultKind.KILL_CHILD, FaultKind.KILL_HOST);

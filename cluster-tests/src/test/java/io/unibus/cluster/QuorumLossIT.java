@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * itself. The two others may well go on.
  */
 @Tag("long")
+@Tag("alone")
 final class QuorumLossIT {
     private static final int DECIDERS = 16;
     private static final int DECISIONS_PER_SECOND = 200;
@@ -43,12 +44,14 @@ final class QuorumLossIT {
     private final History storeHistory = new History();
 
     @Test
+    @Tag("exhaustive")
     void whenTheTwoOthersAreKilledNobodyIsAdmitted() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         loseTwo(cluster, new FaultRound(cluster, FaultKind.KILL_HOST, cluster.others(cluster.node(LONELY))), false);
     }
 
     @Test
+    @Tag("exhaustive")
     void whenTheTwoOthersArePausedNobodyIsAdmitted() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         loseTwo(cluster, new FaultRound(cluster, FaultKind.PAUSE_HOST, cluster.others(cluster.node(LONELY))), false);

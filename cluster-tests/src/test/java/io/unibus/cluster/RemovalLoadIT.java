@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * nothing that is said under the new key.
  */
 @Tag("long")
+@Tag("alone")
 final class RemovalLoadIT {
     private static final int MEMBERS = 16;
 

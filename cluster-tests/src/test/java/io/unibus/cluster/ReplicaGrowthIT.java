@@ -14,6 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the number of replicas changes in place, with records in the buckets and during writes. */
 @Tag("long")
+@Tag("alone")
 final class ReplicaGrowthIT {
     private static final int CLIENTS = 3;
 
@@ -28,6 +29,7 @@ final class ReplicaGrowthIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void threeBecomeFiveAndThreeAgain() {
         Cluster cluster = growUnderWrites(5, Settings.records() / 10, 3, 5);
         try (Replicas replicas = Replicas.of(cluster)) {

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** All nodes are restarted under load: one after the other, and all at once. */
 @Tag("long")
+@Tag("alone")
 final class RollingRestartIT {
     private static final int CLIENTS = 4;
     /** The time for one request that its node gives up at its time limit, and for another that takes as long. */
@@ -52,6 +53,7 @@ final class RollingRestartIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void afterAllWereStoppedOrKilledAtOnceNothingIsMissing() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         cluster.awaitReplicas(3);

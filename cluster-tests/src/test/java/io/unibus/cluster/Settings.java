@@ -11,12 +11,12 @@ final class Settings {
 
     /** Returns how often the Java process is killed. */
     static int killRounds() {
-        return Integer.getInteger("unibus.kill.rounds", 6);
+        return Integer.getInteger("unibus.kill.rounds", 3);
     }
 
     /** Returns how long many clients work at once. */
     static Duration load() {
-        return Duration.ofSeconds(Long.getLong("unibus.load.seconds", 8));
+        return Duration.ofSeconds(Long.getLong("unibus.load.seconds", 4));
     }
 
     /** Returns how long random faults go on. */
@@ -50,7 +50,7 @@ final class Settings {
 
     /** Returns how often somebody is revoked, or let into a room, while connected. */
     static int revocations() {
-        return Integer.getInteger("unibus.revocations", 5);
+        return Integer.getInteger("unibus.revocations", 3);
     }
 
     /** Returns how often a stranger tries to log in, and fails. */
@@ -73,7 +73,7 @@ final class Settings {
 
     /** Returns how often the certificate of the nodes is renewed. */
     static int renewals() {
-        return Integer.getInteger("unibus.renewals", 2);
+        return Integer.getInteger("unibus.renewals", 1);
     }
 
     /** Returns how many connections of other users each node has meanwhile. */
@@ -88,22 +88,22 @@ final class Settings {
 
     /** Returns how often a node dies while peers speak in a room with history. */
     static int failovers() {
-        return Integer.getInteger("unibus.failovers", 2);
+        return Integer.getInteger("unibus.failovers", 1);
     }
 
     /** Returns how often a member is removed while all others speak. */
     static int removals() {
-        return Integer.getInteger("unibus.removals", 2);
+        return Integer.getInteger("unibus.removals", 1);
     }
 
     /** Returns how often a bot is killed that goes on where it was. */
     static int botKills() {
-        return Integer.getInteger("unibus.bot.kills", 5);
+        return Integer.getInteger("unibus.bot.kills", 2);
     }
 
     /** Returns how often two nodes race to change the key of one room. */
     static int races() {
-        return Integer.getInteger("unibus.races", 50);
+        return Integer.getInteger("unibus.races", 20);
     }
 
     /** Returns how many records the buckets have when they get more replicas. */

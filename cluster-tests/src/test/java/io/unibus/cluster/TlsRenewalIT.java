@@ -33,6 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Three nodes with bus-auth enforce and a certificate from files, which is renewed while their clients are at work. */
 @Tag("long")
+@Tag("alone")
 final class TlsRenewalIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final Duration END_LIMIT = Duration.ofSeconds(60);

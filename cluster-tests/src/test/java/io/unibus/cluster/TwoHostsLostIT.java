@@ -13,7 +13,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Tests that any two hosts of five may die at once. Five nodes keep five replicas of each bucket without being told to.
  */
-@Tag("long")
+@Tag("exhaustive")
+@Tag("alone")
 final class TwoHostsLostIT {
     private static final int CLIENTS = 2;
     /** The time limit for an election on a busy machine. */

@@ -36,6 +36,7 @@ final class UnreadLogIT {
 
     /** The node must end its server although it first reports that to a log that takes nothing. */
     @Test
+    @Tag("exhaustive")
     void nodeThatIsCutOffEndsItsServer() {
         Cluster cluster = scenario.aCluster().withNodes(3).withPartitions().prepare();
         cluster.node(3).through(unreadLog());

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class OrphanIT {
     private static final Duration GONE_WITHIN = Duration.ofSeconds(1);
-    private static final int ROUNDS = 10;
+    private static final int ROUNDS = Integer.getInteger("unibus.orphan.rounds", 2);
 
     private final Scenario scenario = new Scenario();
 

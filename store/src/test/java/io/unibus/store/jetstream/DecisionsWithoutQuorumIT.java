@@ -88,6 +88,7 @@ final class DecisionsWithoutQuorumIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void nobodyIsToldYesWhenTheTwoOtherServersAreKilled() {
         lose(
                 "two servers killed",

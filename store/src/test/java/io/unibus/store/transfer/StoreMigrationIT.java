@@ -64,7 +64,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class StoreMigrationIT {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final RoomId TEAM = new RoomId("team");
-    private static final int KILLS = Integer.getInteger("unibus.migration.kills", 4);
+    private static final int KILLS = Integer.getInteger("unibus.migration.kills", 2);
 
     @TempDir
     private static Path home;
