@@ -526,6 +526,15 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <unibus.store.rounds.factor>4</unibus.store.rounds.factor>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
@@ -539,6 +548,7 @@
                 <unibus.removals>2</unibus.removals>
                 <unibus.renewals>2</unibus.renewals>
                 <unibus.revocations>5</unibus.revocations>
+                <unibus.store.rounds.factor>4</unibus.store.rounds.factor>
               </systemPropertyVariables>
             </configuration>
           </plugin>

@@ -131,9 +131,10 @@ final class DeathAtEveryWriteTest {
         int points = 0;
         for (FaultyWrites.Fault fault : List.of(FaultyWrites.Fault.DIE_BEFORE, FaultyWrites.Fault.DIE_AFTER)) {
             for (boolean projected : List.of(true, false)) {
+                Seen after = seenAfter(operation, projected);
                 for (boolean repairFirst : List.of(true, false)) {
                     int nth = 0;
-                    while (diedAt(operation, nth, fault, projected, repairFirst)) {
+                    while (diedAt(operation, nth, fault, projected, repairFirst, after)) {
                         nth++;
                         points++;
                     }
@@ -145,13 +146,17 @@ final class DeathAtEveryWriteTest {
 
     /** Returns false when the operation has fewer writes. */
     private static boolean diedAt(
-            Operation operation, int nth, FaultyWrites.Fault fault, boolean projected, boolean repairFirst) {
+            Operation operation,
+            int nth,
+            FaultyWrites.Fault fault,
+            boolean projected,
+            boolean repairFirst,
+            Seen after) {
         String point =
                 operation + " dies, " + fault + " " + nth + (projected ? "" : ", after changes that are not projected");
         try (InMemoryStores stores = new InMemoryStores(InMemoryBuckets.toldAtOnce())) {
             prepare(stores, projected);
             Seen before = Seen.of(stores.open());
-            Seen after = seenAfter(operation, projected);
 
             InMemoryBuckets.Client client = stores.buckets().client();
             FaultyWrites writes = new FaultyWrites(client);

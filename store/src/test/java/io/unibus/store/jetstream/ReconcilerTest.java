@@ -16,6 +16,7 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.RandomWorkload;
 import io.unibus.store.RoomState;
+import io.unibus.store.Rounds;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.Precondition;
@@ -97,7 +98,7 @@ final class ReconcilerTest {
     void projectionsAreRightAfterTheNextRepairWhereverNodesDied() {
         Random random = new Random(System.nanoTime());
         store.reconciler().run();
-        for (int round = 0; round < 100; round++) {
+        for (int round = 0; round < Rounds.of(25); round++) {
             InMemoryBuckets.Client mortal = buckets.client();
             FaultyWrites fatal = new FaultyWrites(mortal);
             JetStreamStore dying = stores.open(mortal, fatal);

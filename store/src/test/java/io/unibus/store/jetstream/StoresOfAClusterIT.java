@@ -28,6 +28,7 @@ import io.unibus.store.RandomWorkload;
 import io.unibus.store.Rejection;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
+import io.unibus.store.Rounds;
 import io.unibus.store.Store;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.StoreInvariants;
@@ -57,7 +58,7 @@ final class StoresOfAClusterIT {
     private static final Endpoint BOB = endpoint(2);
     private static final Endpoint CAROL = endpoint(3);
     private static final RoomId ROOM = new RoomId("room-1");
-    private static final int ROUNDS = 100;
+    private static final int ROUNDS = Rounds.of(25);
     private static final int HANDLES = Integer.getInteger("unibus.handles", 30);
     private static final List<Endpoint> ENDPOINTS =
             IntStream.range(0, 8).mapToObj(StoreFixtures::endpoint).toList();

@@ -17,6 +17,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
+import io.unibus.store.Rounds;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.sqlite.SqliteBackup;
@@ -85,7 +86,7 @@ final class SnapshotTest {
         long seed = System.nanoTime();
         System.out.println("SnapshotTest: random control planes with seed " + seed);
         Random random = new Random(seed);
-        for (int round = 0; round < 20; round++) {
+        for (int round = 0; round < Rounds.of(5); round++) {
             String name = "round-" + round;
             try (SqliteStore store = SqliteStore.open(file(name + ".db"), PATIENT)) {
                 ControlPlanes.fillAtRandom(store, random, random.nextInt(200));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.Rounds;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.StoreInvariants;
 import java.io.BufferedReader;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 final class SqliteProcessesIT {
     private static final Duration PATIENT = Duration.ofSeconds(20);
-    private static final int KILLS = 8;
+    private static final int KILLS = Rounds.of(2);
     private static final int ENDLESS = 1_000_000;
 
     @TempDir

@@ -19,6 +19,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
+import io.unibus.store.Rounds;
 import io.unibus.store.Store;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.errors.StoreException;
@@ -82,7 +83,7 @@ final class KvMigrationTest {
     @Test
     void runAfterAnyInterruptedRunsMakesBothSidesEqual() {
         Random random = seeded("runs that ended anywhere");
-        for (int round = 0; round < 12; round++) {
+        for (int round = 0; round < Rounds.of(3); round++) {
             InMemoryBuckets cluster = InMemoryBuckets.toldAtOnce();
             Path source = random(random, 150);
             Path older = copyWith(source, store -> {});

@@ -17,6 +17,7 @@ import io.unibus.protocol.Subject;
 import io.unibus.protocol.User;
 import io.unibus.store.Rejection;
 import io.unibus.store.RoomState;
+import io.unibus.store.Rounds;
 import io.unibus.store.Store;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.errors.StoreException;
@@ -79,7 +80,7 @@ final class KvSnapshotTest {
     @Test
     void everyPairOfStoresGivesTheSameBytes() throws IOException {
         Random random = seeded("every pair of stores");
-        for (int round = 0; round < 15; round++) {
+        for (int round = 0; round < Rounds.of(4); round++) {
             int operations = random.nextInt(250);
             long seed = random.nextLong();
             Path sqlite = database();
@@ -107,7 +108,7 @@ final class KvSnapshotTest {
     @Test
     void snapshotDoesNotDependOnTheProjections() throws IOException {
         Random random = seeded("projected or not");
-        for (int round = 0; round < 15; round++) {
+        for (int round = 0; round < Rounds.of(4); round++) {
             int operations = random.nextInt(250);
             long seed = random.nextLong();
             InMemoryBuckets projected = InMemoryBuckets.toldAtOnce();
@@ -130,7 +131,7 @@ final class KvSnapshotTest {
     @Test
     void nodesCanUseImportedRecords() throws IOException {
         Random random = seeded("nodes go on");
-        for (int round = 0; round < 10; round++) {
+        for (int round = 0; round < Rounds.of(3); round++) {
             Path sqlite = database();
             InMemoryBuckets buckets = InMemoryBuckets.toldAtOnce();
             try (SqliteStore source = SqliteStore.open(sqlite, PATIENT);
