@@ -34,7 +34,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Clients of three nodes with bus-auth enforce: jnats and nats.js with their defaults, and the client library. After the loss of a quorum,
  * or of a node that hangs, all of them are connected again without being restarted.
  */
-@Tag("long")
+@Tag("exhaustive")
 @Tag("alone")
 final class ClientReturnIT {
     private static final int EACH = 20;
@@ -169,7 +169,6 @@ final class ClientReturnIT {
 
     /** Its server ends meanwhile, and nobody starts it again until the node goes on. */
     @Test
-    @Tag("exhaustive")
     void allAreBackAfterANodeHung() {
         cluster.node(2).pauseJvm();
         try {

@@ -94,6 +94,7 @@ final class ClusterFormationIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNodeThatLostItsDataGetsItFromTheOthers() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         List<RoomId> written = new ArrayList<>(List.of(createRoom(cluster.node(1))));

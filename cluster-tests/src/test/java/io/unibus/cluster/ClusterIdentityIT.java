@@ -232,6 +232,7 @@ final class ClusterIdentityIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNodeWhoseStoreIsNotMountedWaitsForIt() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         serveSomething(cluster);

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that refused logins and forbidden messages, as many as clients can send, neither fill the log of a node with
  * bus-auth {@code enforce} nor stop its peers.
  */
+@Tag("long")
 final class EnforcedFloodIT {
     private static final int ATTACKERS = 128;
     private static final int FORBIDDEN_MESSAGES = 100_000;

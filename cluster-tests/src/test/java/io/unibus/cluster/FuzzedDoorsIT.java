@@ -9,11 +9,13 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends damaged requests to the HTTP API of a node, and damaged lines to its bus, as fast as it takes them. */
+@Tag("long")
 final class FuzzedDoorsIT {
     private static final int HTTP_FUZZERS = 3;
     private static final int BUS_FUZZERS = 2;

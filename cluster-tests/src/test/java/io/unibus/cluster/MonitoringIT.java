@@ -25,6 +25,7 @@ final class MonitoringIT {
     final Scenario scenario = new Scenario();
 
     @Test
+    @Tag("exhaustive")
     void whenDebuggedItAnswersOnLoopbackAndShowsOneRouteForEachPeer() {
         Cluster cluster = scenario.aCluster()
                 .withNodes(3)

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** All nodes are restarted under load: one after the other, and all at once. */
-@Tag("long")
+@Tag("exhaustive")
 @Tag("alone")
 final class RollingRestartIT {
     private static final int CLIENTS = 4;
@@ -53,7 +53,6 @@ final class RollingRestartIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void afterAllWereStoppedOrKilledAtOnceNothingIsMissing() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         cluster.awaitReplicas(3);

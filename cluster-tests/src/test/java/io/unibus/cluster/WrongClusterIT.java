@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that a node that does not fit into a cluster soon says why in its log. */
+@Tag("long")
 final class WrongClusterIT {
     private static final Duration DIAGNOSIS_LIMIT = Duration.ofSeconds(10);
 

@@ -86,6 +86,7 @@ final class ProjectionIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void projectionsFollowTenThousandChanges() {
         try (JetStreamStore first = open(0);
                 JetStreamStore second = open(1)) {
