@@ -66,7 +66,8 @@ class PeriodicTaskIT {
                         "nats://" + name,
                         "",
                         "off",
-                        now),
+                        now,
+                        1),
                 InstantSource.system());
         closers.add(heartbeats);
         heartbeats.start();

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param nats the URL at which peers connect to its bus; empty for a version that does not report it
  * @param serverId the id of its nats-server; empty while unknown
  * @param busAuth how it verifies callers: {@code off}, {@code soft} or {@code enforce}
+ * @param recordLevel the level of records that it reads; see {@link RecordGate}
  */
 public record Heartbeat(
         String name,
@@ -28,7 +29,8 @@ public record Heartbeat(
         String nats,
         String serverId,
         String busAuth,
-        Instant startedAt) {
+        Instant startedAt,
+        int recordLevel) {
 
     byte[] toJson() {
         return JsonWriter.object(json -> {
@@ -42,6 +44,7 @@ public record Heartbeat(
             json.field("server_id", serverId);
             json.field("bus_auth", busAuth);
             json.field("started_at", startedAt);
+            json.field("record_level", recordLevel);
         });
     }
 
@@ -59,7 +62,8 @@ public record Heartbeat(
                     object.string("nats").orElse(""),
                     object.requiredString("server_id"),
                     object.string("bus_auth").orElse("off"),
-                    object.requiredInstant("started_at")));
+                    object.requiredInstant("started_at"),
+                    object.number("record_level").map(Math::toIntExact).orElse(RecordKind.FIRST_LEVEL)));
         } catch (MalformedException | ArithmeticException e) {
             return Optional.empty();
         }

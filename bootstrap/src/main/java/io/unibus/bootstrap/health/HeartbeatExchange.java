@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges heartbeats with the other nodes once a second. Heartbeats need no quorum, and no decision about the store
- * is based on them. Logs a warning once when nodes do not fit together. Thread-safe; started once, closed by whoever
+ * Exchanges heartbeats with the other nodes once a second. Heartbeats need no quorum, and no read or write depends
+ * on them, except through the {@link RecordGate}. Logs a warning once when nodes do not fit together. Thread-safe; started once, closed by whoever
  * started it.
  */
 public final class HeartbeatExchange implements AutoCloseable {
@@ -54,6 +54,11 @@ public final class HeartbeatExchange implements AutoCloseable {
     /** Returns the other nodes whose last heartbeat is less than 3 seconds old, ordered by name. */
     public List<Heartbeat> alive() {
         return table.alive();
+    }
+
+    /** Returns which of the given kinds of records all nodes of a cluster in the given state can read. */
+    public RecordGate recordGate(List<RecordKind> kinds, ClusterState state) {
+        return RecordGate.inCluster(self().name(), kinds, state, table.alive(), table.lastRecordLevels());
     }
 
     /** Returns the current heartbeat of this node. */

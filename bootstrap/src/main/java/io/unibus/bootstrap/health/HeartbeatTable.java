@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ final class HeartbeatTable {
     private final String ownBusAuth;
     private final LongSupplier nanoTime;
     private final Map<String, Heard> byInstance = new LinkedHashMap<>();
+    private final Map<String, Integer> lastRecordLevels = new HashMap<>();
 
     HeartbeatTable(String ownName, String ownInstance, String ownVersion, String ownBusAuth, LongSupplier nanoTime) {
         this.ownName = ownName;
@@ -81,6 +83,12 @@ final class HeartbeatTable {
         byInstance
                 .computeIfAbsent(heartbeat.instance(), instance -> new Heard(heartbeat, now))
                 .again(heartbeat, now, Duration.between(ourTime, heartbeat.time()));
+        lastRecordLevels.put(heartbeat.name(), heartbeat.recordLevel());
+    }
+
+    /** Returns the record level in the last heartbeat of each other node, however old that is, by the node's name. */
+    synchronized Map<String, Integer> lastRecordLevels() {
+        return Map.copyOf(lastRecordLevels);
     }
 
     /**

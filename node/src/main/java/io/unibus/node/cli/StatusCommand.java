@@ -165,10 +165,22 @@ final class StatusCommand extends BaseCommand implements Callable<Integer> {
         buckets.print(out()); // a shortened list of replicas could hide one that is offline
     }
 
-    /** Prints how many more nodes may fail, and the problems of the cluster. */
+    /** Prints how many more nodes may fail, the problems of the cluster, and what waits for an upgrade. */
     static void printSummary(JsonObject cluster, PrintWriter out) {
         out.println(PrintableText.of("Cluster " + cluster.requiredString("name") + ": " + tolerance(cluster)));
         cluster.strings("problems").forEach(problem -> out.println(PrintableText.of("  " + problem)));
+        cluster.object("record_level")
+                .filter(level -> !level.strings("waiting").isEmpty())
+                .ifPresent(level -> out.println(PrintableText.of("  " + waiting(level))));
+    }
+
+    private static String waiting(JsonObject level) {
+        List<String> behind = level.strings("behind");
+        String until = behind.isEmpty()
+                ? "until the cluster has a leader that knows all nodes"
+                : "until these nodes run a release with record level " + level.requiredLong("own") + ": "
+                        + String.join(", ", behind);
+        return String.join(", ", level.strings("waiting")) + ": not available " + until;
     }
 
     private void printDenials(JsonObject status) {

@@ -18,6 +18,8 @@ import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.bootstrap.health.HeartbeatExchange;
 import io.unibus.bootstrap.health.IsolationGuard;
 import io.unibus.bootstrap.health.JoinResponder;
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.bootstrap.health.ReplicaKeeper;
 import io.unibus.bootstrap.health.ServerRemoval;
 import io.unibus.bootstrap.health.WriteStallDetector;
@@ -108,7 +110,8 @@ public final class ClusterKeeper implements AutoCloseable {
                         natsUrl,
                         bus.serverId().orElse(""),
                         config.busAuth().toString(),
-                        info.startedAt()),
+                        info.startedAt(),
+                        RecordKind.levelOf(RecordKind.KNOWN)),
                 clock);
         this.replicas =
                 new ReplicaKeeper(config.name(), config.replicas(), servers, bus::controlConnection, heartbeats, clock);
@@ -330,6 +333,13 @@ public final class ClusterKeeper implements AutoCloseable {
     /** Returns the state of the cluster, which may be some seconds old. */
     public ClusterState state() {
         return replicas.state();
+    }
+
+    /** Returns which kinds of records may be written now. Ask anew for each write. */
+    public RecordGate recordGate() {
+        return config.cluster().isPresent()
+                ? heartbeats.recordGate(RecordKind.KNOWN, state())
+                : RecordGate.standalone(RecordKind.KNOWN);
     }
 
     /** Returns the number of replicas of each bucket; before the first check, the configured number. */

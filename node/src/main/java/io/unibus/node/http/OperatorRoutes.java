@@ -176,6 +176,7 @@ final class OperatorRoutes {
         json.field("replicas", state.replicas());
         state.metaLeader().ifPresent(leader -> json.field("meta_leader", leader));
         json.strings("problems", keeper.problems());
+        json.since(ApiLevel.V2, later -> later.object("record_level", keeper.recordGate()::writeFields));
         json.array("nodes", nodes(keeper, state), OperatorRoutes::writeNode);
         json.array("buckets", state.buckets(), OperatorRoutes::writeBucket);
     }

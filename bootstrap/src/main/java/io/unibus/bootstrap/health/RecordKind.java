@@ -1,0 +1,23 @@
+package io.unibus.bootstrap.health;
+
+import java.util.List;
+
+/**
+ * A kind of record in the buckets that not every release can read. Whoever writes one asks {@link RecordGate#mayWrite}
+ * first.
+ *
+ * @param name what waits for it, in the words of an operator, such as {@code "invitation codes"}
+ * @param level the record level of the first release that reads it. A release that adds kinds gives them the next level
+ */
+public record RecordKind(String name, int level) {
+    /** The level of the records that every release since 0.1 reads. */
+    public static final int FIRST_LEVEL = 1;
+
+    /** All kinds above the first level that this release reads. */
+    public static final List<RecordKind> KNOWN = List.of();
+
+    /** Returns the record level of a node that reads the given kinds. */
+    public static int levelOf(List<RecordKind> kinds) {
+        return kinds.stream().mapToInt(RecordKind::level).max().orElse(FIRST_LEVEL);
+    }
+}
