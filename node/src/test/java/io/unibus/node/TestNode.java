@@ -37,6 +37,11 @@ public final class TestNode implements AutoCloseable {
      * @param options additional options
      */
     public static TestNode start(Path dataDir, Map<NodeOption, String> options) {
+        return start(dataDir, options, Map.of());
+    }
+
+    /** Starts a node that sees these environment variables. */
+    public static TestNode start(Path dataDir, Map<NodeOption, String> options, Map<String, String> environment) {
         Map<NodeOption, String> all = new EnumMap<>(Map.of(
                 NodeOption.DATA_DIR, dataDir.toString(),
                 NodeOption.NAME, "node-1",
@@ -44,7 +49,7 @@ public final class TestNode implements AutoCloseable {
                 NodeOption.NATS, "127.0.0.1:0",
                 NodeOption.OP_TIMEOUT, OP_TIMEOUT.toSeconds() + "s"));
         all.putAll(options);
-        Node node = new Node(NodeConfig.load(OptionValues.resolve(all, Map.of())));
+        Node node = new Node(NodeConfig.load(OptionValues.resolve(all, environment)));
         try {
             return new TestNode(node, dataDir, node.start());
         } catch (RuntimeException | Error e) {

@@ -36,26 +36,33 @@ public final class SignedRoom {
     private final Identity creator;
     private final Subject subject;
     private final SealedKey key;
+    private final RoomPolicy policy;
     private ChainState state;
     private @Nullable ChainState lastSigned;
 
     /** Starts the chain of a room that no node has yet. */
     public SignedRoom(Identity creator, Subject subject, SealedKey key) {
-        this(creator, Optional.of(subject), key);
+        this(creator, Optional.of(subject), key, RoomPolicy.DEFAULT);
     }
 
     /** Starts the chain of a room with the default subject. */
     public SignedRoom(Identity creator, SealedKey key) {
-        this(creator, Optional.empty(), key);
+        this(creator, key, RoomPolicy.DEFAULT);
     }
 
-    private SignedRoom(Identity creator, Optional<Subject> chosen, SealedKey key) {
+    /** Starts the chain of a room with the default subject and an encrypting policy. */
+    public SignedRoom(Identity creator, SealedKey key, RoomPolicy policy) {
+        this(creator, Optional.empty(), key, policy);
+    }
+
+    private SignedRoom(Identity creator, Optional<Subject> chosen, SealedKey key, RoomPolicy policy) {
         CreationNonce nonce = CreationNonce.random(random);
         RoomId room = ChainRoomId.derive(creator.endpoint(), nonce);
         this.creator = creator;
         this.subject = chosen.orElseGet(() -> Subject.defaultFor(room));
         this.key = key;
-        LinkDraft first = LinkDraft.create(creator.endpoint(), nonce, RoomPolicy.DEFAULT, subject, roomKey())
+        this.policy = policy;
+        LinkDraft first = LinkDraft.create(creator.endpoint(), nonce, policy, subject, roomKey())
                 .add(creator.endpoint(), MemberRole.OWNER)
                 .keys(Map.of(creator.endpoint(), key));
         this.state = sign(first, creator);
@@ -80,7 +87,7 @@ public final class SignedRoom {
         return new CreateRoomRequest(
                 Optional.of(id()),
                 Optional.of(subject),
-                RoomPolicy.DEFAULT,
+                policy,
                 Map.of(creator.endpoint(), key),
                 Optional.of(state.link().encoded()));
     }

@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
@@ -29,11 +30,14 @@ final class OpenApi {
 
     private final JsonNode root;
     private final SchemaRegistry schemas;
+    private final Map<String, Integer> levelsOfFields;
 
     private OpenApi(String yaml) {
         this.root = new YAMLMapper().readTree(yaml);
         this.schemas = SchemaRegistry.withDefaultDialect(
                 SpecificationVersion.DRAFT_2020_12, builder -> builder.schemas(Map.of(ID, yaml)));
+        this.levelsOfFields = AnswerFields.described(
+                root, operations().stream().collect(Collectors.toMap(name -> name, name -> root.at(pointer(name)))));
     }
 
     static OpenApi load() {
@@ -73,8 +77,22 @@ final class OpenApi {
         return new TreeSet<>(root.at(pointer(operation) + "/responses").propertyNames());
     }
 
-    /** Fails unless the answer is documented for {@code operation}. */
+    /** Returns the fields that answers may have at an API level, named as by {@link AnswerFields}. */
+    Set<String> answerFields(int level) {
+        return levelsOfFields.entrySet().stream()
+                .filter(field -> field.getValue() <= level)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** Fails unless the answer is documented for {@code operation}, at the API level of its request. */
     void requireDescribed(String operation, HttpResponse<String> answer) {
+        Set<String> unrequested = AnswerFields.sent(operation, answer);
+        unrequested.removeAll(answerFields(AnswerFields.askedLevel(answer)));
+        assertThat(unrequested)
+                .as(
+                        "Fields that the request did not ask for. Write a new field in JsonWriter.since, and describe it with x-api-level")
+                .isEmpty();
         String status = Integer.toString(answer.statusCode());
         JsonNode response = response(operation, status)
                 .orElseThrow(() -> new AssertionError(operation + " is not described with " + status));
@@ -92,7 +110,7 @@ final class OpenApi {
             return;
         }
         assertThat(response.get("content").propertyNames()).contains(mediaType);
-        if (mediaType.endsWith("json")) {
+        if (mediaType.equals(HttpAnswer.JSON) || mediaType.equals(HttpAnswer.PROBLEM)) {
             String schema = responsePointer(operation, status) + "/content/" + escape(mediaType) + "/schema";
             assertThat(errors(schema, answer.body()))
                     .as(operation + " answered " + answer.body())

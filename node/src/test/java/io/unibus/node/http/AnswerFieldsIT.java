@@ -1,0 +1,262 @@
+package io.unibus.node.http;
+
+import static io.unibus.node.http.Peers.ADMIN;
+import static io.unibus.node.http.Peers.identityOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.Identity;
+import io.unibus.client.StatusClient;
+import io.unibus.client.UnibusClient;
+import io.unibus.embeddednats.DebugMode;
+import io.unibus.node.TestNode;
+import io.unibus.node.cli.CommandRun;
+import io.unibus.node.config.NodeOption;
+import io.unibus.node.control.MemoryStore;
+import io.unibus.node.control.SignedRoom;
+import io.unibus.node.host.Version;
+import io.unibus.node.tls.TrustedCa;
+import io.unibus.protocol.ApiLevel;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Headers;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.SealedKey;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Provokes every field of every answer, at each API level, so that none is sent to a client that did not ask for it.
+ * {@link OpenApiTest} holds the description of the first level to what was released.
+ */
+@Timeout(120)
+@SuppressWarnings("NullAway.Init")
+final class AnswerFieldsIT {
+    private static final OpenApi DESCRIPTION = OpenApi.load();
+    private static final SealedKey KEY = SealedKey.parse("c2VhbGVk");
+    private static final RoomPolicy POLICY =
+            RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES));
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    /** A node with the replicated store, which takes callers by name and counts them as denials. */
+    private static TestNode replicated;
+
+    /** A node with TLS, enforced logins and monitoring, whose status has further fields. */
+    private static TestNode enforcing;
+
+    /** A server without a bus, which is never ready. */
+    private static HttpServer unready;
+
+    private static HttpClient http;
+    private static RoomId withHistory;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        replicated =
+                TestNode.start(directory.resolve("a"), Map.of(NodeOption.STORE, "kv", NodeOption.BUS_AUTH, "soft"));
+        enforcing = TestNode.start(
+                directory.resolve("b"),
+                Map.of(NodeOption.TLS, "auto", NodeOption.BUS_AUTH, "enforce"),
+                Map.of(DebugMode.VARIABLE, "1"));
+        unready = new ServerParts(new MemoryStore(), directory).server(HttpLimits.DEFAULT);
+        unready.start();
+        Path ca = Files.writeString(directory.resolve("ca.pem"), run("ca --data-dir " + directory.resolve("b")));
+        http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(TrustedCa.contextOf(ca))
+                .build();
+        run("user add " + ADMIN + " --handle admin --admin --data-dir " + directory.resolve("a"));
+        try (UnibusClient client = UnibusClient.builder(replicated.http())
+                .identity(identityOf(ADMIN))
+                .stateless()
+                .connect()) {
+            withHistory = client.createRoom(Optional.empty(), POLICY).id();
+            client.room(withHistory).publish("hello").join();
+        }
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        for (AutoCloseable started : new AutoCloseable[] {unready, enforcing, replicated}) {
+            if (started != null) {
+                started.close();
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(ApiLevel.class)
+    void answersHaveTheFieldsOfTheirLevelAndNoOthers(ApiLevel level) throws InterruptedException {
+        Tour tour = new Tour(level);
+        Endpoint guest = Peers.endpoint(30 + level.number());
+        tour.rooms(guest);
+        tour.users(guest);
+        tour.operations();
+        Set<String> expected = DESCRIPTION.answerFields(level.number());
+        expected.remove("GET /status: cluster.meta_leader"); // released, and only in a cluster of several servers
+        if (Version.commit().isEmpty()) {
+            expected.remove("GET /status: node.commit");
+        }
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        while (!tour.fields.containsAll(expected) && System.nanoTime() - deadline < 0) {
+            Thread.sleep(100); // the servers report the state of the cluster every few seconds
+            tour.operations();
+        }
+
+        assertThat(expected)
+                .as("Described fields that this test must provoke, to prove that lower levels do not get them")
+                .filteredOn(field -> !tour.fields.contains(field))
+                .isEmpty();
+        assertThat(tour.operations).containsAll(DESCRIPTION.operations());
+    }
+
+    @Test
+    void libraryAndCommandsAskForTheCommit() {
+        byte[] ofLibrary = new StatusClient(replicated.http(), Optional.empty()).status();
+        byte[] ofCommand = run("status --json --url " + replicated.http()).getBytes(StandardCharsets.UTF_8);
+
+        for (byte[] status : List.of(ofLibrary, ofCommand)) {
+            assertThat(JsonObject.parseAnswer(status)
+                            .object("node")
+                            .orElseThrow()
+                            .string("commit"))
+                    .isEqualTo(Version.commit());
+        }
+    }
+
+    @Test
+    void malformedLevelIsRefused() throws Exception {
+        HttpResponse<String> answer = http.send(
+                HttpRequest.newBuilder(replicated.http().resolve("/status"))
+                        .header(Headers.API_LEVEL, "0.2")
+                        .build(),
+                BodyHandlers.ofString());
+
+        assertThat(answer.statusCode()).isEqualTo(400);
+        assertThat(answer.body()).contains("Unibus-Api-Level", "whole number");
+    }
+
+    private static String run(String words) {
+        CommandRun run = CommandRun.of(words);
+        assertThat(run.exitCode()).as(run.err()).isZero();
+        return run.out();
+    }
+
+    /** The requests of an admin at one level, with the operations and fields that they have met. */
+    private static final class Tour {
+        private final ApiLevel level;
+        private final Set<String> operations = new TreeSet<>();
+        private final Set<String> fields = new TreeSet<>();
+
+        Tour(ApiLevel level) {
+            this.level = level;
+        }
+
+        void rooms(Endpoint guest) {
+            Identity admin = identityOf(ADMIN);
+            SignedRoom room = new SignedRoom(admin, KEY, POLICY);
+            RoomId id = room.id();
+            call(201, "POST /rooms", text(room.creation()::writeFields));
+            call(
+                    201,
+                    "POST /rooms/{room}/members",
+                    text(room.invitation(admin, guest, MemberRole.MEMBER, KEY)::writeFields),
+                    id);
+            room.taken();
+            call(200, "GET /rooms", "");
+            call(200, "GET /rooms/{room}", "", id);
+            call(200, "GET /rooms/{room}/members", "", id);
+            call(200, "GET /rooms/{room}/links", "", id);
+            call(200, "GET /rooms/{room}/keys/{endpoint}", "", id, ADMIN);
+            call(200, "GET /rooms/{room}/history", "", withHistory);
+            call(200, "GET /members/{endpoint}/rooms", "", ADMIN);
+            call(
+                    204,
+                    "DELETE /rooms/{room}/members/{endpoint}",
+                    text(room.removal(admin, guest)::writeFields),
+                    id,
+                    guest);
+            room.taken();
+            String rekey = text(room.rekey(admin, Map.of(ADMIN, KEY), List.of())::writeFields);
+            call(200, "POST /rooms/{room}/rekey", rekey, id);
+            call(409, "POST /rooms/{room}/rekey", rekey, id);
+            call(409, "POST /rooms/{room}/rekey", rekey.replace("\"epoch\":2", "\"epoch\":3"), id);
+            call(422, "POST /rooms/{room}/rekey", "{\"epoch\":3}", id);
+            call(422, "POST /rooms/{room}/rekey", "{\"epoch\":3,\"keys\":{\"" + ADMIN + "\":\"AA\"}}", id);
+            call(204, "DELETE /rooms/{room}", "", id);
+        }
+
+        void users(Endpoint guest) {
+            call(201, "POST /users", "{\"endpoint\":\"" + guest + "\",\"handle\":\"guest\"}");
+            call(200, "POST /users/{endpoint}/rename", "{\"handle\":\"guest." + level + "\"}", guest);
+            call(200, "POST /users/{endpoint}/revoke", "", guest);
+            call(200, "GET /users/{endpoint}", "", guest);
+            call(200, "GET /users", "");
+        }
+
+        void operations() {
+            for (String path :
+                    List.of("/", "/livez", "/readyz?verbose", "/status", "/metrics", "/openapi.yaml", "/nodes")) {
+                call(200, "GET " + path, "");
+            }
+            call(404, "DELETE /nodes/{node}", "", "absent");
+            call(enforcing.http(), 200, "GET /status", "");
+            call(URI.create(unready.url()), 503, "GET /readyz", "");
+        }
+
+        private void call(int status, String route, String body, Object... parameters) {
+            call(replicated.http(), status, route, body, parameters);
+        }
+
+        private void call(URI node, int status, String route, String body, Object... parameters) {
+            String[] methodAndPath =
+                    route.replaceAll("\\{[a-z]+}", "%s").formatted(parameters).split(" ", 2);
+            HttpRequest.Builder request = HttpRequest.newBuilder(node.resolve(methodAndPath[1]))
+                    .timeout(LIMIT)
+                    .method(methodAndPath[0], BodyPublishers.ofString(body))
+                    .header("Accept", "application/x-ndjson, */*")
+                    .header(Headers.ENDPOINT, ADMIN.nkey());
+            if (level != ApiLevel.V1) {
+                request.header(Headers.API_LEVEL, String.valueOf(level.number()));
+            }
+            HttpResponse<String> answer =
+                    http.sendAsync(request.build(), BodyHandlers.ofString()).join();
+            assertThat(answer.statusCode())
+                    .as(route + " answered " + answer.body())
+                    .isEqualTo(status);
+            String operation = route.replaceFirst("\\?.*", "");
+            DESCRIPTION.requireDescribed(operation, answer);
+            operations.add(operation);
+            fields.addAll(AnswerFields.sent(operation, answer));
+        }
+
+        private static String text(Consumer<JsonWriter> fields) {
+            return new String(JsonWriter.object(fields), StandardCharsets.UTF_8);
+        }
+    }
+}
