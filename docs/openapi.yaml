@@ -570,7 +570,7 @@ paths:
       summary: List the nodes of the bus
       description: |
         For any active user. Lists the node that answers and, in a cluster, the other nodes that it has heard from in the last
-        seconds. Nodes of earlier builds, which do not announce the address of their bus, are left out.
+        seconds. Nodes of unibus 0.0, which do not announce the address of their bus, are left out.
       responses:
         "200":
           description: The nodes, ordered by name.

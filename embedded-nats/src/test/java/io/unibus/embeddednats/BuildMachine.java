@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,7 +41,8 @@ final class BuildMachine implements AutoCloseable {
         }
         Files.createDirectories(directory.resolve("etc/apt.conf.d"));
         Files.writeString(directory.resolve("apt.conf"), "Dir::Etc \"" + directory.resolve("etc") + "\";\n");
-        BuildMachine machine = new BuildMachine(directory, HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0));
+        BuildMachine machine = new BuildMachine(
+                directory, HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0));
         machine.releases.createContext("/", machine::serve);
         machine.releases.start();
         return machine;
