@@ -49,6 +49,12 @@ public final class ControlPlaneClient {
     /** The header {@code Link} with the next page of a list; only its cursor is used. */
     private static final Pattern NEXT_PAGE = Pattern.compile("<[^>]*[?&]cursor=([A-Za-z0-9_-]+)>; rel=\"next\"");
 
+    /** The query for a list of any length. Pages need little memory here, and no turn among long lists at the node. */
+    private static final String IN_PAGES = "?limit=1000";
+
+    /** The query for the members of a room, which then are those of one moment. */
+    private static final String WHOLE = "";
+
     /** The maximum number of pages, which ends a list that a faulty node never ends. */
     private static final int MOST_PAGES = 10_000;
 
@@ -125,7 +131,7 @@ public final class ControlPlaneClient {
 
     /** Returns the members of a room. For members. */
     public List<Member> members(RoomId room) {
-        return list("/rooms/" + room + "/members", Member::fromJson);
+        return list("/rooms/" + room + "/members", WHOLE, Member::fromJson);
     }
 
     /** Returns a member of a room; empty when the endpoint is not a member. For members. */
@@ -215,17 +221,17 @@ public final class ControlPlaneClient {
 
     /** Returns the rooms of {@code member}, ordered by room id. For the member itself and admins. */
     public List<MemberRoom> roomsOf(Endpoint member) {
-        return list("/members/" + member + "/rooms", MemberRoom::fromJson);
+        return list("/members/" + member + "/rooms", IN_PAGES, MemberRoom::fromJson);
     }
 
     /** Returns all rooms, ordered by room id. For admins. */
     public List<Room> rooms() {
-        return list("/rooms", Room::fromJson);
+        return list("/rooms", IN_PAGES, Room::fromJson);
     }
 
     /** Returns the allowlist. For admins. */
     public List<User> users() {
-        return list("/users", User::fromJson);
+        return list("/users", IN_PAGES, User::fromJson);
     }
 
     /** Returns a user. For the user itself and admins. */
@@ -271,12 +277,12 @@ public final class ControlPlaneClient {
     }
 
     /** Reads all pages of a list, following the header {@code Link} of each page. */
-    private <T> List<T> list(String path, Function<JsonObject, T> codec) {
+    private <T> List<T> list(String path, String firstQuery, Function<JsonObject, T> codec) {
         List<T> all = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
         for (int page = 0; page < MOST_PAGES; page++) {
             HttpResponse<byte[]> answer =
-                    http.fetch(path + cursor.map(next -> "?cursor=" + next).orElse(""), "application/json");
+                    http.fetch(path + cursor.map(next -> "?cursor=" + next).orElse(firstQuery), "application/json");
             all.addAll(read(() ->
                     JsonObject.parseArray(answer.body()).stream().map(codec).toList()));
             cursor = answer.headers().firstValue("Link").flatMap(ControlPlaneClient::cursor);

@@ -62,7 +62,7 @@ final class ControlPlaneClientTest {
     void aListIsReadToItsEndPageByPage() {
         User user = User.active(me.endpoint(), new Handle("me"), UserRole.ADMIN, Instant.EPOCH);
         String page = new String(JsonWriter.array(List.of(user), User::writeFields), StandardCharsets.UTF_8);
-        node.answerWithPage("GET /users ", page, "</users?limit=1&cursor=QQ>; rel=\"next\"");
+        node.answerWithPage("GET /users?limit=1000 ", page, "</users?limit=1&cursor=QQ>; rel=\"next\"");
         node.answerWithPage("GET /users?cursor=QQ ", page, "<http://evil.example/?cursor=Qg>; rel=\"next\"");
         node.answerWithPage("GET /users?cursor=Qg ", page, "</users>; rel=\"first\"");
 
@@ -80,7 +80,7 @@ final class ControlPlaneClientTest {
                 .containsExactly(
                         "POST /rooms as " + me.endpoint(),
                         "GET /rooms/build-room/members as " + me.endpoint(),
-                        "GET /members/" + me.endpoint() + "/rooms as " + me.endpoint());
+                        "GET /members/" + me.endpoint() + "/rooms?limit=1000 as " + me.endpoint());
     }
 
     @Test
@@ -101,7 +101,7 @@ final class ControlPlaneClientTest {
         User user =
                 User.active(me.endpoint(), new Handle("Zoë"), UserRole.ADMIN, Instant.parse("2026-11-21T08:50:00Z"));
         String json = new String(JsonWriter.object(user::writeFields), StandardCharsets.UTF_8);
-        node.answerWith("GET /users ", 200, "application/json", "[" + json + "]");
+        node.answerWith("GET /users?limit=1000 ", 200, "application/json", "[" + json + "]");
         node.answerWith("GET /users/" + me.endpoint(), 200, "application/json", json);
         node.answerWith("POST /users ", 201, "application/json", json);
         node.answerWith("POST /users/" + me.endpoint() + "/revoke", 200, "application/json", json);
@@ -116,7 +116,7 @@ final class ControlPlaneClientTest {
     @Test
     void aBasePathIsKept() {
         ControlPlaneClient behindProxy = ControlPlaneClient.of(URI.create(node.url() + "/bus/"), me);
-        node.answerWith("GET /bus/users ", 200, "application/json", "[]");
+        node.answerWith("GET /bus/users?", 200, "application/json", "[]");
 
         assertThat(behindProxy.users()).isEmpty();
     }

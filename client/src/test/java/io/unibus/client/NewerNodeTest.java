@@ -83,7 +83,7 @@ final class NewerNodeTest {
         Member member = new Member(me.endpoint(), MemberRole.OWNER, NOW);
         MemberRoom own = new MemberRoom(ID, SUBJECT, EPOCH, POLICY, MemberRole.OWNER, NOW);
         User user = User.active(me.endpoint(), new Handle("me"), UserRole.ADMIN, NOW);
-        answer("/rooms ", "[" + newer(room::writeFields) + "]");
+        answer("/rooms?", "[" + newer(room::writeFields) + "]");
         answer("/rooms/news/members", "[" + newer(member::writeFields) + "]");
         answer("/members/", "[" + newer(own::writeFields) + "]");
         answer("/users", "[" + newer(user::writeFields) + "]");
