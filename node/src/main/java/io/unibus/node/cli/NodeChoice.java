@@ -91,6 +91,12 @@ final class NodeChoice {
                         + " directory: start the node, or name another with --data-dir or --url");
     }
 
+    /** Returns the address like {@link #address}, but ignores {@code --data-dir} beside {@code --url}. */
+    NodeAddress addressPreferringUrl() {
+        URI named = url;
+        return named != null && isGiven("--url") ? announce(NodeAddress.of(named, ca), "") : address();
+    }
+
     private NodeAddress announce(NodeAddress address, String where) {
         source.tell(command, "asking " + address.publicUrl() + where);
         return address;

@@ -58,7 +58,7 @@ final class StatusCommand extends BaseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        NodeAddress asked = choice.address();
+        NodeAddress asked = choice.addressPreferringUrl(); // scripts for version 0.0 may give both
         byte[] answer = new StatusClient(
                         asked.url(), Optional.ofNullable(identity).map(Identity::load), asked.trust())
                 .status();

@@ -91,6 +91,10 @@ final class TlsCommandIT {
                 .isEqualTo(ca.out());
         String file = Files.writeString(directory.resolve("ca.pem"), ca.out()).toString();
         assertThat(run("status", "--url", url, "--ca", file).exitCode()).isZero();
+        assertThat(run("status", "--url", url, "--ca", file, "--data-dir", "elsewhere")
+                        .exitCode())
+                .as("--url wins, as in version 0.0")
+                .isZero();
         String seed = directory.resolve("bob.seed").toString();
         run("identity", "new", seed);
         for (String[] words : new String[][] {
