@@ -1379,29 +1379,29 @@ components:
         replicas: { type: integer, minimum: 0, maximum: 5, description: The smallest number of replicas of any bucket. }
         meta_leader: { type: string }
         problems: { type: array, items: { type: string } }
-        record_level:
-          x-api-level: 2
-          type: object
-          description: A kind of record that older releases cannot read is written only once all nodes of the cluster can.
-          additionalProperties: false
-          required: [own, cluster, behind, waiting]
-          properties:
-            own: { type: integer, minimum: 1, description: The level of records that this node reads. }
-            cluster:
-              type: integer
-              minimum: 1
-              description: The level that all nodes are known to read, at most `own`; 1 while the cluster has no meta leader.
-            behind:
-              type: array
-              items: { type: string }
-              description: The nodes that are not known to read `own`. An absent node counts with its last level, or with 1.
-            waiting: { type: array, items: { type: string }, description: The kinds of records that are not written yet. }
+        record_level: { $ref: "#/components/schemas/RecordLevel", x-api-level: 2 }
         nodes:
           type: array
           items: { $ref: "#/components/schemas/ClusterNode" }
         buckets:
           type: array
           items: { $ref: "#/components/schemas/Bucket" }
+    RecordLevel:
+      type: object
+      description: A kind of record that older releases cannot read is written only once all nodes of the cluster can.
+      additionalProperties: false
+      required: [own, cluster, behind, waiting]
+      properties:
+        own: { type: integer, minimum: 1, description: The level of records that this node reads. }
+        cluster:
+          type: integer
+          minimum: 1
+          description: The level that all nodes are known to read, at most `own`; 1 while the cluster has no meta leader.
+        behind:
+          type: array
+          items: { type: string }
+          description: The nodes that are not known to read `own`. An absent node counts with its last level, or with 1.
+        waiting: { type: array, items: { type: string }, description: The kinds of records that are not written yet. }
     ClusterNode:
       type: object
       additionalProperties: false
