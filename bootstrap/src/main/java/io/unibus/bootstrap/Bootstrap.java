@@ -62,23 +62,29 @@ public final class Bootstrap {
      *
      * @param replicas the target number of replicas, 1 to 5
      * @param admission the cluster to which the buckets must belong, and whether they may be created
-     * @param limit the time limit for the whole operation
+     * @param limit the time limit for opening; an upgrade of the buckets that makes progress may take longer
+     * @param conversion converts the records of buckets that have an older layout; see {@link LayoutUpgradeLoop}
      * @throws BootstrapException at the time limit, naming what was waited for; or when interrupted, with the flag set
-     * @throws io.unibus.store.errors.StoreUnusableException when the buckets belong to another cluster or were created by an
-     *     earlier build
+     * @throws io.unibus.store.errors.StoreUnusableException when the buckets belong to another cluster, have a newer layout,
+     *     or cannot be converted
      */
-    public Opened open(int replicas, ClusterAdmission admission, Duration limit) {
+    public Opened open(int replicas, ClusterAdmission admission, Duration limit, Runnable conversion) {
         if (replicas < 1 || replicas > 5) {
             throw new IllegalArgumentException("replicas are 1 to 5, not " + replicas);
         }
-        return new ClusterFormation(
-                        new JetStreamBucketAdmin(control, nodeName),
-                        replicas,
-                        admission,
-                        limit,
-                        new MissingPeers(nodeName, admission.mayCreate() ? replicas : 0, peers, servers, probes),
-                        clock,
-                        TimeSource.system())
-                .run();
+        BucketAdmin buckets = new JetStreamBucketAdmin(control, nodeName);
+        ClusterFormation formation = new ClusterFormation(
+                buckets,
+                replicas,
+                admission,
+                limit,
+                new MissingPeers(nodeName, admission.mayCreate() ? replicas : 0, peers, servers, probes),
+                clock,
+                TimeSource.system());
+        Opened opened = formation.run();
+        if (formation.needsUpgrade()) {
+            new LayoutUpgradeLoop(buckets, nodeName, conversion, limit, TimeSource.system()).run();
+        }
+        return opened;
     }
 }

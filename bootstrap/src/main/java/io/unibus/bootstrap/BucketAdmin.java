@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /**
  * Manages the buckets on the servers. Every call is one short attempt. Calls report failures in their results and throw
- * only {@link io.unibus.store.errors.StoreUnusableException}, for a bucket that an earlier build created. Existing buckets are
+ * only {@link io.unibus.store.errors.StoreUnusableException}, for a bucket of a newer layout. Existing buckets are
  * never removed or recreated.
  */
 public interface BucketAdmin {
@@ -21,6 +21,9 @@ public interface BucketAdmin {
      * of its configuration.
      */
     BucketResponse configure(Bucket bucket, int replicas);
+
+    /** Records that all records of a bucket have the current layout. {@link #look} tells whether that succeeded. */
+    void markUpgraded(Bucket bucket);
 
     /** Writes this node's own key of read barriers. Returns whether a quorum acknowledged the write in time. */
     boolean confirm(Bucket bucket, Duration limit);

@@ -8,9 +8,11 @@ import java.util.Optional;
  *
  * @param replicas the configured number of replicas
  * @param republishes whether the bucket republishes its entries, which the views depend on
+ * @param layout the {@link io.unibus.store.records.BucketLayout} of its records
  * @param followers the replicas other than the leader
  */
-record BucketStatus(int replicas, boolean republishes, Optional<String> leader, List<ReplicaReport> followers) {
+record BucketStatus(
+        int replicas, boolean republishes, int layout, Optional<String> leader, List<ReplicaReport> followers) {
     BucketStatus {
         followers = List.copyOf(followers);
     }

@@ -4,10 +4,13 @@ import io.nats.client.Connection;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.records.Bucket;
+import io.unibus.store.records.BucketLayout;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /** The buckets of a running cluster, for a command that reads or fills them. Existing buckets are not changed. */
@@ -30,22 +33,52 @@ public final class ClusterBuckets {
     }
 
     /**
-     * Returns the buckets that do not exist yet.
+     * What the cluster has of its buckets.
      *
-     * @throws StoreUnusableException when an existing bucket has the format of an earlier build
+     * @param missing the buckets that do not exist yet
+     * @param hasLayoutOne whether any bucket still has the layout of unibus 0.0
+     */
+    public record Inventory(Set<Bucket> missing, boolean hasLayoutOne) {
+        public Inventory {
+            missing = Collections.unmodifiableSet(new TreeSet<>(missing));
+        }
+
+        /**
+         * Requires that records may be written to the existing buckets.
+         *
+         * @throws StoreUnusableException when they are not upgraded yet
+         */
+        public void requireWritable() {
+            if (hasLayoutOne) {
+                throw new StoreUnusableException(
+                        "The buckets of the cluster have the layout of unibus 0.0, which this version only reads."
+                                + " Nothing was written. To do: upgrade all nodes of the cluster, and try again when"
+                                + " they are ready.",
+                        null);
+            }
+        }
+    }
+
+    /**
+     * Looks up all buckets.
+     *
+     * @throws StoreUnusableException when a bucket has a newer layout
      * @throws StoreUnavailableException when the servers do not answer within 10 s
      */
-    public Set<Bucket> missing() {
+    public Inventory inventory() {
         Set<Bucket> missing = EnumSet.noneOf(Bucket.class);
+        boolean hasLayoutOne = false;
         for (Bucket bucket : Bucket.values()) {
             BucketResponse response = ask(() -> admin.look(bucket));
-            if (response instanceof BucketResponse.Absent) {
+            if (response instanceof BucketResponse.Found found) {
+                hasLayoutOne |= found.status().layout() == BucketLayout.FIRST;
+            } else if (response instanceof BucketResponse.Absent) {
                 missing.add(bucket);
-            } else if (!(response instanceof BucketResponse.Found)) {
+            } else {
                 throw failure("bucket " + bucket.bucketName() + " cannot be looked up", response);
             }
         }
-        return missing;
+        return new Inventory(missing, hasLayoutOne);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.unibus.bootstrap;
 
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.records.Bucket;
+import io.unibus.store.records.BucketLayout;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -102,6 +103,11 @@ final class ClusterFormation {
                 open.values().stream().mapToInt(BucketStatus::replicas).min().orElse(0);
         return new Bootstrap.Opened(
                 replicas, cluster.orElseThrow(), created, Duration.ofMillis(timing.millisSince(begin)));
+    }
+
+    /** Returns whether any of the opened buckets had an older layout than nodes serve. */
+    boolean needsUpgrade() {
+        return open.values().stream().anyMatch(status -> status.layout() < BucketLayout.CURRENT);
     }
 
     private String reason() {

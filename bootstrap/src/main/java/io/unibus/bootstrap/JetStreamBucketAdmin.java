@@ -17,6 +17,7 @@ import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;
+import io.unibus.store.records.BucketLayout;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,6 +94,20 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
                             .replicas(replicas)
                             .republish(bucket.configuration(replicas).getRepublish())
                             .build()));
+        });
+    }
+
+    @Override
+    public void markUpgraded(Bucket bucket) {
+        ask(connection -> {
+            JetStreamManagement management = management(connection);
+            StreamInfo stream = management.getStreamInfo(bucket.stream());
+            StreamConfiguration present = stream.getConfiguration();
+            return found(
+                    bucket,
+                    BucketLayout.of(bucket, present) == BucketLayout.CURRENT
+                            ? stream
+                            : management.updateStream(BucketLayout.current(present)));
         });
     }
 
@@ -224,17 +239,16 @@ public final class JetStreamBucketAdmin implements BucketAdmin {
         StreamConfiguration configuration = stream.getConfiguration();
         @Nullable ClusterInfo cluster = stream.getClusterInfo();
         boolean republishes = configuration.getRepublish() != null;
-        if (!bucket.isOfThisForm(configuration)) {
-            throw bucket.earlierForm();
-        }
+        int layout = BucketLayout.of(bucket, configuration);
         if (cluster == null) { // a server without a cluster
             return new BucketResponse.Found(
-                    new BucketStatus(configuration.getReplicas(), republishes, Optional.of(""), List.of()));
+                    new BucketStatus(configuration.getReplicas(), republishes, layout, Optional.of(""), List.of()));
         }
         @Nullable List<Replica> replicas = cluster.getReplicas();
         return new BucketResponse.Found(new BucketStatus(
                 configuration.getReplicas(),
                 republishes,
+                layout,
                 Optional.ofNullable(cluster.getLeader()),
                 replicas == null
                         ? List.of()

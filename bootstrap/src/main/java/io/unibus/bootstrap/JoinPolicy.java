@@ -121,7 +121,8 @@ final class JoinPolicy {
                 .mapToInt(DiskRecord::nodes)
                 .max()
                 .orElse(0);
-        int needed = Quorum.majority(size > 0 ? size : configured);
+        size = size > 0 ? size : configured; // disks of unibus 0.0 do not record it
+        int needed = Quorum.majority(size);
         if (here >= needed) {
             List<JoinClaim> starting =
                     gone.stream().filter(claim -> claim.isOf(cluster)).toList();

@@ -2,6 +2,7 @@ package io.unibus.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.StreamConfiguration;
@@ -14,9 +15,12 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class BootstrapIT {
+    private static final Runnable NO_CONVERSION = () -> fail("there is nothing to convert");
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ClusterAdmission NEW = new ClusterAdmission("id", false, Set.of("disk"));
 
@@ -56,7 +61,7 @@ class BootstrapIT {
                 () -> {
                     try {
                         cluster.start(index);
-                        return bootstrap(index).open(3, NEW, LIMIT);
+                        return bootstrap(index).open(3, NEW, LIMIT, NO_CONVERSION);
                     } catch (IOException | InterruptedException e) {
                         throw new IllegalStateException(e);
                     }
@@ -121,7 +126,7 @@ class BootstrapIT {
     void singleNodeNamesTheMissingPeersAtTheTimeLimit() throws Exception {
         cluster.start(0);
         Bootstrap alone = bootstrap(0);
-        assertThatThrownBy(() -> alone.open(3, NEW, Duration.ofSeconds(3)))
+        assertThatThrownBy(() -> alone.open(3, NEW, Duration.ofSeconds(3), NO_CONVERSION))
                 .isInstanceOf(BootstrapException.class)
                 .hasMessageMatching("the store did not open within 3 s: bucket UNIBUS_rooms is not open: .*")
                 .hasMessageEndingWith("peers not connected: %s refuses connections, %s refuses connections"
@@ -149,40 +154,65 @@ class BootstrapIT {
         Bootstrap bootstrap =
                 new Bootstrap("n1", cluster.control(0), queries, probes, List.of(), InstantSource.system());
 
-        Bootstrap.Opened opened = bootstrap.open(1, NEW, LIMIT);
+        Bootstrap.Opened opened = bootstrap.open(1, NEW, LIMIT, NO_CONVERSION);
 
         assertThat(opened.replicas()).isEqualTo(1);
         ClusterState state = ClusterState.of(Instant.EPOCH, queries.reports(), 1);
         assertThat(state.degraded()).isEmpty();
         assertThat(state.replicas()).isEqualTo(1);
         assertThat(state.tolerance()).isZero();
-        assertThat(bootstrap.open(1, NEW, LIMIT).replicas()).isEqualTo(1);
+        assertThat(bootstrap.open(1, NEW, LIMIT, NO_CONVERSION).replicas()).isEqualTo(1);
     }
 
     @Test
-    void bucketsOfAnEarlierBuildAreRefusedAndLeftAsTheyAre() throws Exception {
+    void bucketsOfLayoutOneAreConvertedAndThenNameTheirLayout() throws Exception {
+        Bootstrap bootstrap = aloneWith(rooms -> rooms.allowAtomicPublish(false).metadata(Map.of("owner", "ops")));
+        AtomicInteger conversions = new AtomicInteger();
+
+        bootstrap.open(1, NEW, LIMIT, conversions::incrementAndGet);
+
+        assertThat(conversions).hasValue(1);
+        assertThat(rooms().getAllowAtomicPublish()).isTrue();
+        assertThat(rooms().getMetadata()).containsEntry("unibus.layout", "2").containsEntry("owner", "ops");
+        bootstrap.open(1, NEW, LIMIT, NO_CONVERSION);
+    }
+
+    @Test
+    void bucketsWithBatchesThatNameNoLayoutNeedNoConversion() throws Exception {
+        Bootstrap bootstrap = aloneWith(rooms -> rooms.metadata(Map.of()));
+
+        assertThat(bootstrap.open(1, NEW, LIMIT, NO_CONVERSION).replicas()).isOne();
+    }
+
+    @Test
+    void bucketsOfANewerLayoutAreRefusedAndLeftAsTheyAre() throws Exception {
+        Bootstrap bootstrap = aloneWith(rooms -> rooms.metadata(Map.of("unibus.layout", "3")));
+
+        assertThatThrownBy(() -> bootstrap.open(1, NEW, LIMIT, NO_CONVERSION))
+                .isInstanceOf(StoreUnusableException.class)
+                .hasMessageContaining("bucket UNIBUS_rooms has layout 3, and this unibus reads layouts up to 2");
+
+        assertThat(management().getStreamNames()).containsExactly(Bucket.ROOMS.stream());
+        assertThat(rooms().getMetadata()).containsEntry("unibus.layout", "3");
+    }
+
+    /** Returns the bootstrap of a single server that has a bucket of rooms with a changed configuration. */
+    private Bootstrap aloneWith(UnaryOperator<StreamConfiguration.Builder> change) throws Exception {
         cluster.close();
         cluster = TestCluster.started(1);
-        StreamConfiguration earlier = StreamConfiguration.builder(Bucket.ROOMS.configuration(1))
-                .allowAtomicPublish(false)
-                .build();
-        JetStreamManagement management = cluster.control(0).connection().jetStreamManagement();
-        management.addStream(earlier);
+        management()
+                .addStream(change.apply(StreamConfiguration.builder(Bucket.ROOMS.configuration(1)))
+                        .build());
         SystemAccountMonitor queries = new SystemAccountMonitor(cluster.system(0), "CONTROL");
-        Bootstrap bootstrap =
-                new Bootstrap("n1", cluster.control(0), queries, probes, List.of(), InstantSource.system());
+        return new Bootstrap("n1", cluster.control(0), queries, probes, List.of(), InstantSource.system());
+    }
 
-        assertThatThrownBy(() -> bootstrap.open(1, NEW, LIMIT))
-                .isInstanceOf(StoreUnusableException.class)
-                .hasMessageContaining("bucket UNIBUS_rooms was created by an earlier build")
-                .hasMessageContaining("unibus snapshot export");
+    private JetStreamManagement management() throws Exception {
+        return cluster.control(0).connection().jetStreamManagement();
+    }
 
-        assertThat(management.getStreamNames()).containsExactly(Bucket.ROOMS.stream());
-        assertThat(management
-                        .getStreamInfo(Bucket.ROOMS.stream())
-                        .getConfiguration()
-                        .getAllowAtomicPublish())
-                .isFalse();
+    private StreamConfiguration rooms() throws Exception {
+        return management().getStreamInfo(Bucket.ROOMS.stream()).getConfiguration();
     }
 
     @Test

@@ -18,11 +18,11 @@ class ClusterBucketsTest {
     @Test
     void createsOnlyWhatIsMissing() {
         servers.create(Bucket.USERS, 1);
-        assertThat(buckets.missing()).isEqualTo(EnumSet.complementOf(EnumSet.of(Bucket.USERS)));
+        assertThat(buckets.inventory().missing()).isEqualTo(EnumSet.complementOf(EnumSet.of(Bucket.USERS)));
 
-        buckets.create(buckets.missing(), 3);
+        buckets.create(buckets.inventory().missing(), 3);
 
-        assertThat(buckets.missing()).isEmpty();
+        assertThat(buckets.inventory().missing()).isEmpty();
         assertThat(servers.present.get(Bucket.USERS)).extracting("replicas").isEqualTo(1);
         assertThat(servers.present.get(Bucket.ROOMS)).extracting("replicas").isEqualTo(3);
     }
@@ -38,14 +38,14 @@ class ClusterBucketsTest {
     void waitsForServersThatDoNotAnswerYet() {
         servers.metaLeader = false;
         time.afterSleep(() -> servers.metaLeader = time.elapsed().toSeconds() >= 5);
-        assertThat(buckets.missing()).hasSize(Bucket.values().length);
+        assertThat(buckets.inventory().missing()).hasSize(Bucket.values().length);
     }
 
     @Test
     void givesUpAfterTenSeconds() {
         servers.metaLeader = false;
         assertThatExceptionOfType(StoreUnavailableException.class)
-                .isThrownBy(buckets::missing)
+                .isThrownBy(buckets::inventory)
                 .withMessageContaining("no answer within 10 s");
         assertThat(time.elapsed()).isBetween(Duration.ofSeconds(10), Duration.ofSeconds(11));
     }

@@ -1,6 +1,7 @@
 package io.unibus.bootstrap;
 
 import io.unibus.store.records.Bucket;
+import io.unibus.store.records.BucketLayout;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ public final class FakeBuckets implements BucketAdmin {
     public int confirmations;
     boolean formed;
     long lag;
+    int layout = BucketLayout.CURRENT;
+    Optional<String> leader = Optional.of("n1");
     public Consumer<Duration> silence = limit -> {};
 
     @Override
@@ -56,6 +59,12 @@ public final class FakeBuckets implements BucketAdmin {
         changes.add("configure " + bucket + " " + replicas);
         present.put(bucket, status(replicas, true));
         return look(bucket);
+    }
+
+    @Override
+    public void markUpgraded(Bucket bucket) {
+        changes.add("mark " + bucket);
+        layout = BucketLayout.CURRENT;
     }
 
     @Override
@@ -102,7 +111,8 @@ public final class FakeBuckets implements BucketAdmin {
         return new BucketStatus(
                 replicas,
                 republishes,
-                Optional.of("n1"),
+                layout,
+                leader,
                 IntStream.range(1, replicas)
                         .mapToObj(i -> new ReplicaReport("n" + (i + 1), i < servers, false, Duration.ZERO, lag))
                         .toList());

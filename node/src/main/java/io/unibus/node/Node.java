@@ -87,7 +87,8 @@ public final class Node {
         CompletableFuture<Void> busStarted = inBackground("bus-start", () -> times.measure("nats-server", bus::start));
         if (cluster.isPresent()) { // the store is on the bus
             await(busStarted);
-            times.measure("bootstrap", cluster.get()::open);
+            Runnable conversion = () -> SnapshotStores.convertLayoutOne(bus::controlConnection, config.dataDir());
+            times.measure("bootstrap", () -> cluster.get().open(conversion));
         }
         AuditLog auditLog = components.auditLog();
         shutdown.add("audit log", STEP_LIMIT, auditLog::close);

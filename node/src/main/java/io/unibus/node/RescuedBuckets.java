@@ -13,7 +13,6 @@ import io.unibus.node.host.ScratchDirectory;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.snapshot.SnapshotSource;
-import io.unibus.store.transfer.KvSnapshotTarget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,11 +80,7 @@ public final class RescuedBuckets {
                 new DenialCounter(clock));
         try {
             bus.start();
-            SnapshotStores.requireBuckets(bus.controlConnection());
-            try (KvSnapshotTarget buckets = SnapshotStores.ofCluster(bus.controlConnection());
-                    SnapshotSource source = buckets.source()) {
-                return work.apply(source);
-            }
+            return SnapshotStores.readCluster(bus.controlConnection(), work);
         } finally {
             bus.close();
         }

@@ -6,9 +6,11 @@ import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
+import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.sqlite.SqliteLibrary;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Opens stores as sources and targets of snapshots, for commands. */
@@ -57,12 +60,51 @@ public final class SnapshotStores {
     }
 
     /**
-     * Checks that the cluster has all buckets of the control plane.
+     * Applies a function to a snapshot of a cluster's buckets, whichever layout they have.
      *
-     * @throws FatalException when any is missing
+     * @throws FatalException when any bucket is missing
      */
-    public static void requireBuckets(Connection connection) {
-        Set<Bucket> missing = ClusterBuckets.over(connection).missing();
+    public static <T> T readCluster(Connection connection, Function<SnapshotSource, T> work) {
+        boolean hasLayoutOne = requireBuckets(connection).hasLayoutOne();
+        try (KvSnapshotTarget buckets = ofCluster(connection);
+                SnapshotSource source = hasLayoutOne ? buckets.sourceOfLayoutOne() : buckets.source()) {
+            return work.apply(source);
+        }
+    }
+
+    /**
+     * Imports a snapshot into a cluster's buckets.
+     *
+     * @throws FatalException when any bucket is missing
+     */
+    public static Comparison importInto(Connection connection, SnapshotSource source, ProgressListener progress) {
+        requireBuckets(connection).requireWritable();
+        try (KvSnapshotTarget buckets = ofCluster(connection)) {
+            return buckets.importFrom(source, progress);
+        }
+    }
+
+    /**
+     * Converts the records of buckets that unibus 0.0 made, after a backup into the data directory.
+     *
+     * @throws FatalException when the backup cannot be written or read
+     */
+    static void convertLayoutOne(ConnectionSource connections, Path dataDir) {
+        SqliteLibrary.unpackInto(dataDir.resolve("bin")); // the records are sorted in a temporary database
+        try (KvSnapshotTarget buckets = KvSnapshotTarget.open(connections, PATIENCE)) {
+            buckets.convertLayoutOne(dataDir.toAbsolutePath());
+        } catch (SnapshotException e) {
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "the buckets are not upgraded without a backup: " + e.getMessage()
+                            + ". To do: free space in the data directory, or remove a damaged backup, and start again",
+                    e);
+        }
+    }
+
+    private static ClusterBuckets.Inventory requireBuckets(Connection connection) {
+        ClusterBuckets.Inventory buckets = ClusterBuckets.over(connection).inventory();
+        Set<Bucket> missing = buckets.missing();
         if (!missing.isEmpty()) {
             throw new FatalException(
                     ExitCode.CONFIGURATION,
@@ -70,6 +112,7 @@ public final class SnapshotStores {
                             + missing.stream().map(Bucket::bucketName).collect(Collectors.joining(", "))
                             + " are missing. Start its nodes with --store kv first");
         }
+        return buckets;
     }
 
     /**

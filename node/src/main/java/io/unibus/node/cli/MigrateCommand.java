@@ -115,7 +115,9 @@ final class MigrateCommand extends BaseCommand implements Callable<Integer> {
         DirectoryLock lock = check || online ? DirectoryLock.NONE : DirectoryLock.acquire(path);
         try (ControlAccount account = ControlAccount.logIn(natsUrl, key, ca.file())) {
             ClusterBuckets buckets = ClusterBuckets.over(account.connection());
-            Set<Bucket> missing = buckets.missing();
+            ClusterBuckets.Inventory inventory = buckets.inventory();
+            inventory.requireWritable();
+            Set<Bucket> missing = inventory.missing();
             if (!missing.isEmpty() && check) {
                 return printMissingBuckets(path, missing);
             }

@@ -11,7 +11,6 @@ import io.unibus.node.host.FatalException;
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotSource;
-import io.unibus.store.transfer.KvSnapshotTarget;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -74,7 +73,8 @@ final class StoreChoice {
             return named;
         }
         Path file = dataDir.resolve("unibus.db");
-        if (!Files.exists(file) && Files.exists(dataDir.resolve("cluster.json"))) {
+        if (!Files.exists(file)
+                && (Files.exists(dataDir.resolve("cluster.json")) || DataDirectory.isOfCluster(dataDir))) {
             throw new FatalException(
                     ExitCode.UNAVAILABLE,
                     "the node in " + dataDir + " does not run, and its store is in its cluster: start it, or run"
@@ -92,11 +92,7 @@ final class StoreChoice {
             }
         }
         try (ControlAccount account = bus.get()) {
-            SnapshotStores.requireBuckets(account.connection());
-            try (KvSnapshotTarget cluster = SnapshotStores.ofCluster(account.connection());
-                    SnapshotSource source = cluster.source()) {
-                return work.apply(source);
-            }
+            return SnapshotStores.readCluster(account.connection(), work);
         }
     }
 
@@ -106,10 +102,7 @@ final class StoreChoice {
             return SnapshotStores.importInto(database(), source, progress);
         }
         try (ControlAccount account = bus.get()) {
-            SnapshotStores.requireBuckets(account.connection());
-            try (KvSnapshotTarget cluster = SnapshotStores.ofCluster(account.connection())) {
-                return cluster.importFrom(source, progress);
-            }
+            return SnapshotStores.importInto(account.connection(), source, progress);
         }
     }
 

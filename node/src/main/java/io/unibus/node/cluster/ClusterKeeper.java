@@ -241,9 +241,10 @@ public final class ClusterKeeper implements AutoCloseable {
     /**
      * Waits until the buckets are open. Heartbeats to the other nodes begin at once.
      *
-     * @throws FatalException after the time limit, with what was missing, or when an earlier build made the buckets
+     * @param conversion converts the records of buckets that have an older layout
+     * @throws FatalException after the time limit, with what was missing, or when the buckets cannot be used or upgraded
      */
-    public void open() {
+    public void open(Runnable conversion) {
         startPart(heartbeats, heartbeats::start);
         if (config.cluster().isPresent()) {
             startPart(responder, responder::start);
@@ -252,7 +253,8 @@ public final class ClusterKeeper implements AutoCloseable {
             startPart(guard, guard::startOpening);
         }
         try {
-            Bootstrap.Opened opened = bootstrap.open(config.replicas(), admission(), config.bootstrapTimeout());
+            Bootstrap.Opened opened =
+                    bootstrap.open(config.replicas(), admission(), config.bootstrapTimeout(), conversion);
             requireSameBuckets(opened);
             disk().update(record -> record.serving(config.name(), opened, admission()));
             responder.opened();

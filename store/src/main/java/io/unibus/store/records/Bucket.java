@@ -4,7 +4,6 @@ import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.Republish;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
-import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.kv.KvBucket;
 
 /** The five buckets that hold users and rooms. Each is a stream, and thus a Raft group of its own. */
@@ -50,25 +49,7 @@ public enum Bucket implements KvBucket {
                         .destination(named.republishSubject(">"))
                         .build())
                 .build();
-        return StreamConfiguration.builder(bucket.getBackingConfig())
-                .allowAtomicPublish()
-                .build();
-    }
-
-    /** Returns whether a stream takes atomic batches, which this build needs; those of an earlier build do not. */
-    public boolean isOfThisForm(StreamConfiguration present) {
-        return present.getAllowAtomicPublish();
-    }
-
-    /** Returns the exception for a bucket of an earlier build. */
-    public StoreUnusableException earlierForm() {
-        return new StoreUnusableException(
-                "bucket " + bucketName
-                        + " was created by an earlier build of unibus, whose records this one cannot read."
-                        + " Nothing was changed. To do: export the control plane with that build (`unibus snapshot"
-                        + " export FILE`), then start this one with new data directories and import it (`unibus"
-                        + " snapshot import FILE`)",
-                null);
+        return BucketLayout.current(bucket.getBackingConfig());
     }
 
     @Override

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A consistent snapshot of the buckets, taken between two read barriers with no change in between. Contains only the
@@ -59,22 +60,34 @@ public final class KvSnapshotSource implements SnapshotSource {
         return found;
     }
 
+    /** Takes a snapshot of rows that have the current layout. Closes them when it is closed, or fails. */
+    static KvSnapshotSource of(SnapshotRows rows) {
+        return closingOnFailure(rows, () -> new KvSnapshotSource(rows));
+    }
+
+    /** Takes a snapshot like {@link #of}, of rows of which any may have layout 1. It is only for reading. */
+    static KvSnapshotSource ofLayoutOne(SnapshotRows rows) {
+        return closingOnFailure(rows, () -> {
+            new LayoutOneConversion(rows).forEach(write -> rows.replace(write.place(), write.value()));
+            return new KvSnapshotSource(rows);
+        });
+    }
+
     /**
-     * Takes a snapshot. Follows the buckets until nothing changes between two read barriers.
+     * Reads the entries for a snapshot. Follows the buckets until nothing changes between two read barriers.
      *
      * @param begin starts followers that report entries to the given listeners
      * @param buckets the buckets to read; the projections may be left out if the snapshot is only read
      * @param patience how long to wait for a moment without changes, once all entries were read
      * @throws io.unibus.store.errors.StoreException when there is no quorum, or the buckets change all the time
      */
-    static KvSnapshotSource open(
+    static SnapshotRows read(
             Function<Map<Bucket, EntryListener>, ConfirmedFollowers> begin,
             Set<Bucket> buckets,
             LongSupplier nanoTime,
             Duration patience) {
         SnapshotRows rows = new SnapshotRows(SpillSorter.create());
-        boolean done = false;
-        try {
+        return closingOnFailure(rows, () -> {
             Map<Bucket, EntryListener> listeners = new EnumMap<>(Bucket.class);
             for (Bucket bucket : buckets) {
                 listeners.put(bucket, rows.listener(bucket));
@@ -83,13 +96,16 @@ public final class KvSnapshotSource implements SnapshotSource {
                 followers.awaitCaughtUp();
                 awaitNoChange(rows, followers, nanoTime.getAsLong() + patience.toNanos(), nanoTime);
             }
-            KvSnapshotSource snapshot = new KvSnapshotSource(rows);
-            done = true;
-            return snapshot;
-        } finally {
-            if (!done) {
-                rows.close();
-            }
+            return rows;
+        });
+    }
+
+    private static <T> T closingOnFailure(SnapshotRows rows, Supplier<T> work) {
+        try {
+            return work.get();
+        } catch (RuntimeException | Error e) {
+            rows.close();
+            throw e;
         }
     }
 

@@ -32,6 +32,7 @@ import io.unibus.store.snapshot.SnapshotSection;
 import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.snapshot.SnapshotTarget;
 import io.unibus.store.sqlite.SpillSorter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -40,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -120,7 +122,7 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
 
     /** Takes a snapshot of all buckets, on which an import can be based. */
     public KvSnapshotSource snapshot() {
-        return KvSnapshotSource.open(follow, EnumSet.allOf(Bucket.class), nanoTime, SNAPSHOT_PATIENCE);
+        return KvSnapshotSource.of(read(EnumSet.allOf(Bucket.class)));
     }
 
     /**
@@ -128,8 +130,33 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
      * rooms.
      */
     public SnapshotSource source() {
-        return KvSnapshotSource.open(
-                follow, EnumSet.of(Bucket.ROOMS, Bucket.ROOM_KEYS, Bucket.USERS), nanoTime, SNAPSHOT_PATIENCE);
+        return KvSnapshotSource.of(read(EnumSet.of(Bucket.ROOMS, Bucket.ROOM_KEYS, Bucket.USERS)));
+    }
+
+    /** Takes a snapshot like {@link #source}, of buckets that have layout 1 or are being upgraded from it. */
+    public SnapshotSource sourceOfLayoutOne() {
+        return KvSnapshotSource.ofLayoutOne(rowsOfLayoutOne());
+    }
+
+    SnapshotRows rowsOfLayoutOne() {
+        return read(EnumSet.of(Bucket.ROOMS, Bucket.MEMBERS, Bucket.ROOM_KEYS, Bucket.USERS));
+    }
+
+    private SnapshotRows read(Set<Bucket> buckets) {
+        return KvSnapshotSource.read(follow, buckets, nanoTime, SNAPSHOT_PATIENCE);
+    }
+
+    /**
+     * Converts all records of layout 1 after a backup, and compares the result with it. No node may serve meanwhile. Continues
+     * a conversion that was interrupted, on whichever node.
+     *
+     * @param directory the directory for the backup, which no other process writes into
+     * @throws io.unibus.store.errors.StoreUnusableException when a record cannot be converted, or the result differs
+     * @throws io.unibus.store.errors.StoreException when the servers did not accept all writes; a later call continues
+     * @throws io.unibus.store.snapshot.SnapshotException when the backup cannot be written
+     */
+    public void convertLayoutOne(Path directory) {
+        new LayoutOneUpgrade(this, writer, reader, directory).run();
     }
 
     /**

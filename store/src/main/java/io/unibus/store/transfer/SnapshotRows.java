@@ -145,6 +145,12 @@ final class SnapshotRows implements AutoCloseable {
         return empty ? Optional.empty() : sorter.find(key);
     }
 
+    /** Replaces or, for an empty value, deletes a row once the rows are frozen. Its revision is then no longer that in the bucket. */
+    void replace(SpillSorter.Key key, Optional<byte[]> value) {
+        long revision = find(key).map(SpillSorter.Row::revision).orElse(0L) + 1;
+        sorter.put(new SpillSorter.Row(key, value.orElse(new byte[0]), revision, value.isEmpty()));
+    }
+
     /**
      * Decodes the value of a row.
      *
