@@ -56,7 +56,7 @@ final class LayoutUpgradeLoop {
      * @throws StoreUnusableException when the records cannot be converted
      */
     void run() {
-        log.info("the buckets have the layout of unibus 0.0, and are upgraded to layout {}", BucketLayout.CURRENT);
+        log.info("the buckets have the layout of unibus 0.0, and are upgraded to layout {} now", BucketLayout.CURRENT);
         long begin = now();
         long logged = begin;
         progressAt = begin;
@@ -93,6 +93,7 @@ final class LayoutUpgradeLoop {
             waitingFor = "not all buckets have a leader";
         } else if (leader.get().isEmpty() || leader.get().equals(nodeName)) { // no name: a server without a cluster
             convertAndMark(found);
+            return isUpgraded(look());
         } else {
             waitingFor = "node " + leader.get() + " is converting their records";
             progressAt = now();

@@ -39,8 +39,8 @@ public record ProbeResult(PeerAddress peer, Status status, String serverName, St
                     case REACHABLE -> " (" + serverName + ") answers";
                     case REFUSED -> " refuses connections";
                     case STRANGER ->
-                        " is not a node of this cluster: it runs unibus 0.0, or has another cluster key or a"
-                                + " certificate without this name";
+                        " is not a node of this cluster: it has another cluster key or a certificate without this"
+                                + " name, or still runs unibus 0.0 and must be upgraded too";
                     case PAUSED -> " accepts connections but does not answer";
                     case UNKNOWN -> " could not be probed: its name cannot be resolved, or there was no time";
                     case UNREACHABLE -> " cannot be reached";

@@ -18,6 +18,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,7 +44,7 @@ final class ReleasedDataIT {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"0.0, sqlite", "0.1, sqlite", "0.1, kv"})
+    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv"})
     void nodeHasTheRecordsOfTheRelease(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -79,6 +81,33 @@ final class ReleasedDataIT {
                 .isSubstringOf(users);
 
         assertThat(database).hasBinaryContent(before);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.0", "0.1"})
+    void bucketsAreRescuedBeforeTheFirstStart(String version) {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
+
+        String rescued =
+                run("snapshot rescue " + directory.resolve("now.unibus") + " --json --data-dir " + fixture.dataDir());
+
+        assertSameDigest(fixture, rescued);
+    }
+
+    @Test
+    void bucketsOfLayoutOneAreBackedUpAndTakeChangesAfterTheirUpgrade() throws IOException {
+        ReleaseFixture fixture = ReleaseFixture.unpack("0.0", "kv", directory);
+
+        try (TestNode node = fixture.startNode()) {
+            String asAlice = " --url " + node.http() + " --identity " + fixture.seed("alice");
+            run("room create team.new" + asAlice);
+            run("room invite team.plain " + fixture.identity("bob").endpoint() + asAlice);
+        }
+
+        try (DirectoryStream<Path> backups = Files.newDirectoryStream(fixture.dataDir(), "before-upgrade-*")) {
+            assertSameDigest(
+                    fixture, run("snapshot verify " + backups.iterator().next() + " --json"));
+        }
     }
 
     @ParameterizedTest
@@ -158,7 +187,11 @@ final class ReleasedDataIT {
     }
 
     private void assertSameSnapshot(ReleaseFixture fixture, Path dataDir) {
-        String now = run("snapshot export " + directory.resolve("now.unibus") + " --json --data-dir " + dataDir);
+        assertSameDigest(
+                fixture, run("snapshot export " + directory.resolve("now.unibus") + " --json --data-dir " + dataDir));
+    }
+
+    private static void assertSameDigest(ReleaseFixture fixture, String now) {
         String then = run("snapshot verify " + fixture.snapshot() + " --json");
 
         assertThat(json(now).requiredString("digest")).isEqualTo(json(then).requiredString("digest"));

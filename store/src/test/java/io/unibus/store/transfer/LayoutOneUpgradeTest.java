@@ -214,7 +214,9 @@ final class LayoutOneUpgradeTest {
                     .isPresent();
             InMemoryStores.reconcile(store);
 
-            new StoreInvariants(store, List.of(SECRET, PLAIN, NEVER, new RoomId("new")), List.of(ALICE, BOB, CAROL, DAVE)).check();
+            new StoreInvariants(
+                            store, List.of(SECRET, PLAIN, NEVER, new RoomId("new")), List.of(ALICE, BOB, CAROL, DAVE))
+                    .check();
         }
         assertThat(recordsOf(target().source())).containsAll(RECORDS);
         assertThat(buckets.records(Bucket.MEMBERS))
