@@ -65,7 +65,7 @@ final class NewRoomTest {
     }
 
     private static CreateRoomRequest request(Optional<Subject> subject, RoomPolicy policy, Endpoint... keys) {
-        return new CreateRoomRequest(Optional.of(ROOM), subject, policy, keysBy("a", List.of(keys)));
+        return new CreateRoomRequest(Optional.of(ROOM), subject, policy, keysBy("a", List.of(keys)), Optional.empty());
     }
 
     private static Rejection cover(List<Endpoint> missing, List<Endpoint> extra) {

@@ -67,7 +67,8 @@ public final class StoreFixtures {
 
     public static NewRoom newRoom(RoomId id, Subject subject, RoomPolicy policy, Endpoint owner, Instant now) {
         SortedMap<Endpoint, SealedKey> keys = policy.encrypted() ? keysBy("creator", List.of(owner)) : new TreeMap<>();
-        CreateRoomRequest request = new CreateRoomRequest(Optional.of(id), Optional.of(subject), policy, keys);
+        CreateRoomRequest request =
+                new CreateRoomRequest(Optional.of(id), Optional.of(subject), policy, keys, Optional.empty());
         return done(NewRoom.decide(request, id, owner, now));
     }
 
