@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class BootstrapIT {
-    private static final Runnable NO_CONVERSION = () -> fail("there is nothing to convert");
+    private static final Runnable NO_CONVERSION = BootstrapIT::refuseConversion;
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final ClusterAdmission NEW = new ClusterAdmission("id", false, Set.of("disk"));
 
@@ -234,5 +234,9 @@ class BootstrapIT {
                         .getConfiguration()
                         .getAllowAtomicPublish())
                 .isTrue();
+    }
+
+    private static void refuseConversion() {
+        fail("there is nothing to convert");
     }
 }
