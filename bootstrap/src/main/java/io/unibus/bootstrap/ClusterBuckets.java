@@ -33,7 +33,7 @@ public final class ClusterBuckets {
     }
 
     /**
-     * What the cluster has of its buckets.
+     * The state of the buckets of a cluster.
      *
      * @param missing the buckets that do not exist yet
      * @param hasLayoutOne whether any bucket still has the layout of unibus 0.0

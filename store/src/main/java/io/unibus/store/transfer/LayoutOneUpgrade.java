@@ -54,7 +54,7 @@ final class LayoutOneUpgrade {
         this.directory = directory;
     }
 
-    /** What the upgrade began with: the digest of the records, and the backup on the node that began it. */
+    /** The state that the upgrade began with: the digest of the records, and the backup on the node that began it. */
     private record Journal(String digest, String backup) {
         static Journal fromJson(byte[] bytes) {
             JsonObject json = JsonObject.parse(bytes);
