@@ -16,6 +16,7 @@ import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.sqlite.SqliteLibrary;
 import io.unibus.store.sqlite.SqliteStore;
 import io.unibus.store.sqlite.SqliteUserLookup;
+import io.unibus.store.transfer.MigrationMarker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Function;
@@ -70,8 +71,23 @@ public final class NodeStore {
         return open(dataDir, database -> SqliteUserLookup.open(database, opTimeout));
     }
 
+    /**
+     * Checks that a database was not migrated to a cluster.
+     *
+     * @throws FatalException when it was, because the cluster now has the newer records
+     */
+    public static void requireNotMigrated(Path database) {
+        MigrationMarker.read(database).ifPresent(migrated -> {
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "the store " + database + " was migrated to a cluster at " + migrated.at()
+                            + " and is out of date: start the node with --store kv. If you want the old store back for"
+                            + " good, move " + MigrationMarker.of(database) + " away");
+        });
+    }
+
     private static <T> T open(Path dataDir, Function<Path, T> opener) {
-        SnapshotStores.requireNotMigrated(dataDir.resolve("unibus.db"));
+        requireNotMigrated(dataDir.resolve("unibus.db"));
         try {
             SqliteLibrary.unpackInto(dataDir.resolve("bin"));
             return opener.apply(dataDir.resolve("unibus.db"));

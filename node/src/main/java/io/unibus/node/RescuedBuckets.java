@@ -3,6 +3,7 @@ package io.unibus.node;
 import io.unibus.embeddednats.StreamFiles;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.control.DenialCounter;
@@ -62,7 +63,7 @@ public final class RescuedBuckets {
     }
 
     private static <T> T readCopy(Path copy, Function<SnapshotSource, T> work) {
-        NodeConfig config = NodeConfig.load(OptionValues.resolve(
+        NodeConfig config = NodeConfigLoader.load(OptionValues.resolve(
                 Map.of(
                         NodeOption.DATA_DIR, copy.toString(),
                         NodeOption.NAME, "rescue",

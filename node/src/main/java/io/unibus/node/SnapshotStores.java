@@ -16,7 +16,6 @@ import io.unibus.store.sqlite.SqliteLibrary;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
 import io.unibus.store.sqlite.SqliteSnapshotTarget;
 import io.unibus.store.transfer.KvSnapshotTarget;
-import io.unibus.store.transfer.MigrationMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -113,21 +112,6 @@ public final class SnapshotStores {
                             + " are missing. Start its nodes with --store kv first");
         }
         return buckets;
-    }
-
-    /**
-     * Checks that a database was not migrated to a cluster.
-     *
-     * @throws FatalException when it was, because the cluster now has the newer records
-     */
-    public static void requireNotMigrated(Path database) {
-        MigrationMarker.read(database).ifPresent(migrated -> {
-            throw new FatalException(
-                    ExitCode.CONFIGURATION,
-                    "the store " + database + " was migrated to a cluster at " + migrated.at()
-                            + " and is out of date: start the node with --store kv. If you want the old store back for"
-                            + " good, move " + MigrationMarker.of(database) + " away");
-        });
     }
 
     /**

@@ -2,7 +2,7 @@ package io.unibus.node;
 
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.protocol.Handle;
@@ -49,7 +49,7 @@ public final class TestNode implements AutoCloseable {
                 NodeOption.NATS, "127.0.0.1:0",
                 NodeOption.OP_TIMEOUT, OP_TIMEOUT.toSeconds() + "s"));
         all.putAll(options);
-        Node node = new Node(NodeConfig.load(OptionValues.resolve(all, environment)));
+        Node node = new Node(NodeConfigLoader.load(OptionValues.resolve(all, environment)));
         try {
             return new TestNode(node, dataDir, node.start());
         } catch (RuntimeException | Error e) {

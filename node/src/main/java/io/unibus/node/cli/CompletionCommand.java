@@ -41,7 +41,7 @@ final class CompletionCommand extends BaseCommand {
 
     @Override
     public void run() {
-        CommandLine unibus = RootCommand.commandLine();
+        CommandLine unibus = spec.root().commandLine();
         String script = shell == Shell.FISH
                 ? FishCompletion.of(unibus)
                 : AutoComplete.bash(unibus.getCommandName(), unibus); // which zsh can read

@@ -27,7 +27,7 @@ final class DemoCommand extends BaseCommand implements Callable<Integer> {
     public Integer call() {
         NodeLogging.silence();
         DemoScript script = new DemoScript(out(), TerminalProbe.showsColours(System.getenv()));
-        return Main.runWork(
+        return InterruptibleWork.run(
                 spec.commandLine().getErr(),
                 "The node of the demo is stopped, and its files are removed.",
                 END_LIMIT,

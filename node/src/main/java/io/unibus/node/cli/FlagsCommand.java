@@ -3,6 +3,7 @@ package io.unibus.node.cli;
 import io.unibus.node.config.FeatureFlag;
 import io.unibus.node.config.FeatureFlags;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.host.ExitCode;
@@ -55,7 +56,7 @@ final class FlagsCommand extends BaseCommand implements Callable<Integer> {
         Map<NodeOption, String> given = new EnumMap<>(NodeOption.class);
         Optional.ofNullable(file).ifPresent(text -> given.put(NodeOption.FEATURE_FLAGS, text));
         Optional.ofNullable(config).ifPresent(text -> given.put(NodeOption.CONFIG, text));
-        NodeConfig effective = NodeConfig.load(OptionValues.resolve(given, System.getenv()));
+        NodeConfig effective = NodeConfigLoader.load(OptionValues.resolve(given, System.getenv()));
         FeatureFlags declared = FeatureFlags.declared();
         List<Row> rows = effective.featureStates().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())

@@ -2,7 +2,7 @@ package io.unibus.node.cli;
 
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.bus.ClusterKey;
-import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.host.ExitCode;
@@ -87,7 +87,7 @@ final class InitCommand extends BaseCommand {
             }
             Files.writeString(file, properties(key)); // which holds no secret, and which the service reads
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-            NodeConfig.load(OptionValues.resolve(Map.of(NodeOption.CONFIG, file.toString()), Map.of()));
+            NodeConfigLoader.load(OptionValues.resolve(Map.of(NodeOption.CONFIG, file.toString()), Map.of()));
             out().println("written: " + file);
             printNextSteps(file, key, service.isPresent());
         } catch (FileAlreadyExistsException e) {

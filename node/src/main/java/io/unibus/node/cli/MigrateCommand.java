@@ -97,7 +97,7 @@ final class MigrateCommand extends BaseCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         requireValidOptions();
-        return Main.runWork(
+        return InterruptibleWork.run(
                 spec.commandLine().getErr(),
                 check
                         ? "Nothing was changed"

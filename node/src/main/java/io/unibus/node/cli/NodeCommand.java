@@ -3,6 +3,7 @@ package io.unibus.node.cli;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import java.util.EnumMap;
@@ -64,7 +65,7 @@ final class NodeCommand extends BaseCommand implements Callable<Integer> {
             }
         }
         OptionValues values = OptionValues.resolve(flags, System.getenv());
-        NodeConfig config = NodeConfig.load(values);
+        NodeConfig config = NodeConfigLoader.load(values);
         NodeLogging.forNode(config);
         config.risks()
                 .forEach(risk -> LoggerFactory.getLogger(NodeCommand.class).warn("insecure: {}", risk));
@@ -74,6 +75,6 @@ final class NodeCommand extends BaseCommand implements Callable<Integer> {
                             "ignored environment variables that Kubernetes sets for a Service: {}",
                             String.join(", ", values.ofServices()));
         }
-        return Main.runNode(new Node(config), stopWhenReady);
+        return NodeProcess.run(new Node(config), stopWhenReady);
     }
 }

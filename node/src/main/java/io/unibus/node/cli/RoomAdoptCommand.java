@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
                     + " then on. Other members trust your signature when they first see it."
         },
         footer = {"", "Example:", "  unibus room adopt --identity alice.seed team.chat"})
-final class RoomAdoptCommand extends RoomCommand.OnRoom {
+final class RoomAdoptCommand extends OneRoomCommand {
     @Mixin
     private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
 

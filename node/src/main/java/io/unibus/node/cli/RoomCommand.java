@@ -12,11 +12,9 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,61 +48,6 @@ import picocli.CommandLine.Parameters;
             "  unibus room rekey --identity alice.seed team.chat"
         })
 final class RoomCommand extends BaseCommand {
-    /** A subcommand that prints rooms or members. */
-    abstract static class AsPeer extends PeerCommand {
-        @Mixin
-        final JsonOption json = new JsonOption();
-
-        @Mixin
-        final TableWidth width = new TableWidth();
-
-        final void print(Room room) {
-            json.print(out(), room::writeFields, () -> width.printOne(table(List.of(room), Object::toString), out()));
-        }
-
-        final void printAll(List<Room> rooms) {
-            json.print(out(), rooms, Room::writeFields, () -> width.print(table(rooms, width::id), out()));
-        }
-
-        /** @param id formats endpoints and ids of rooms */
-        private static TextTable table(List<Room> rooms, Function<Object, String> id) {
-            TextTable table = new TextTable("ROOM", "SUBJECT", "EPOCH", "ENCRYPTED", "REKEY", "OWNER");
-            rooms.forEach(room -> table.row(
-                    id.apply(room.roomId()),
-                    room.subject(),
-                    room.epoch(),
-                    yesNo(room.policy().encrypted()),
-                    room.rekeyRequired() ? "due" : "no",
-                    id.apply(room.owner())));
-            return table;
-        }
-
-        final void print(List<Member> members) {
-            json.print(out(), members, Member::writeFields, () -> printTable(members, out()));
-        }
-
-        final void printTable(List<Member> members, PrintWriter to) {
-            TextTable table = new TextTable("ENDPOINT", "ROLE", "JOINED");
-            members.forEach(
-                    member -> table.row(width.id(member.endpoint()), member.role(), width.time(member.joinedAt())));
-            width.print(table, to);
-        }
-    }
-
-    /** A subcommand about one room. */
-    abstract static class OnRoom extends AsPeer {
-        @Parameters(index = "0", paramLabel = "ROOM", description = "The room's subject, or its id.")
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private String name;
-
-        @Override
-        final void run(Identity identity, ControlPlaneClient client) {
-            run(identity, client, withRooms(identity, client, rooms -> rooms.find(name)));
-        }
-
-        abstract void run(Identity identity, ControlPlaneClient client, RoomId room);
-    }
-
     @Command(
             name = "create",
             description = "Create a room and become its owner. The room is encrypted, except with --unencrypted.",
@@ -114,7 +57,7 @@ final class RoomCommand extends BaseCommand {
                 "  unibus room create --identity alice.seed --name Alice team.chat",
                 "  unibus room create --identity alice.seed --history 168h --history-bytes 64M team.log"
             })
-    static final class Create extends AsPeer {
+    static final class Create extends RoomSubcommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "SUBJECT",
@@ -171,7 +114,7 @@ final class RoomCommand extends BaseCommand {
             name = "list",
             description = "List your rooms.",
             footer = {"", "Example:", "  unibus room list --identity alice.seed"})
-    static final class ListMine extends AsPeer {
+    static final class ListMine extends RoomSubcommand {
         @Option(names = "--all", description = "List all rooms; for admins.")
         private boolean all;
 
@@ -199,7 +142,7 @@ final class RoomCommand extends BaseCommand {
             name = "show",
             description = "Show a room.",
             footer = {"", "Example:", "  unibus room show --identity alice.seed team.chat"})
-    static final class Show extends OnRoom {
+    static final class Show extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
             print(client.room(room));
@@ -210,7 +153,7 @@ final class RoomCommand extends BaseCommand {
             name = "invite",
             description = "Add an endpoint to a room. In an encrypted room it also gets the current key, sealed to it.",
             footer = {"", "Example:", "  unibus room invite --identity alice.seed team.chat U..."})
-    static final class Invite extends OnRoom {
+    static final class Invite extends OneRoomCommand {
         @Parameters(
                 index = "1",
                 paramLabel = "ENDPOINT",
@@ -241,7 +184,7 @@ final class RoomCommand extends BaseCommand {
             name = "members",
             description = "List the members of a room.",
             footer = {"", "Example:", "  unibus room members --identity alice.seed team.chat"})
-    static final class Members extends OnRoom {
+    static final class Members extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
             print(client.members(room));
@@ -252,7 +195,7 @@ final class RoomCommand extends BaseCommand {
             name = "remove",
             description = "Remove a member, or leave; an encrypted room is rekeyed in the same step.",
             footer = {"", "Example:", "  unibus room remove --identity alice.seed team.chat Bob"})
-    static final class Remove extends OnRoom {
+    static final class Remove extends OneRoomCommand {
         @Parameters(
                 index = "1",
                 paramLabel = "MEMBER",
@@ -284,7 +227,7 @@ final class RoomCommand extends BaseCommand {
             name = "rekey",
             description = "Give a room a new key, sealed to each member.",
             footer = {"", "Example:", "  unibus room rekey --identity alice.seed team.chat"})
-    static final class Rekey extends OnRoom {
+    static final class Rekey extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
             Room rekeyed = withRooms(identity, client, rooms -> rooms.rekey(room));
@@ -300,7 +243,7 @@ final class RoomCommand extends BaseCommand {
                 "Its subject can be used again, its id cannot."
             },
             footer = {"", "Example:", "  unibus room delete --identity alice.seed team.chat"})
-    static final class Delete extends OnRoom {
+    static final class Delete extends OneRoomCommand {
         @Mixin
         private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
 
@@ -320,9 +263,5 @@ final class RoomCommand extends BaseCommand {
                     fields -> fields.field("deleted", room.value()),
                     () -> out().println("deleted room " + existing.subject() + " (" + room + ")"));
         }
-    }
-
-    private static String yesNo(boolean value) {
-        return value ? "yes" : "no";
     }
 }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
                     + " anybody sends messages."
         },
         footer = {"", "Example:", "  unibus room accept-rollback --identity alice.seed team.chat"})
-final class RoomRollbackCommand extends RoomCommand.OnRoom {
+final class RoomRollbackCommand extends OneRoomCommand {
     @Mixin
     private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
                     + " voice."
         },
         footer = {"", "Example:", "  unibus room verify --identity alice.seed team.chat"})
-final class RoomVerifyCommand extends RoomCommand.OnRoom {
+final class RoomVerifyCommand extends OneRoomCommand {
     @Override
     void run(Identity identity, ControlPlaneClient client, RoomId room) {
         VerifiedChain chain = withRooms(identity, client, rooms -> rooms.verify(room))

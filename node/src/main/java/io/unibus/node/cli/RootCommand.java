@@ -80,12 +80,13 @@ final class RootCommand extends BaseCommand {
 
     /**
      * Returns a command line for these arguments. It has only the command that they name, if they name one: picocli reads the
-     * annotations of every command that it is given, which takes a tenth of a second for all.
+     * annotations of every command that it is given, which takes a tenth of a second for all. Help and completion
+     * describe the others, and get all.
      */
     static CommandLine commandLineFor(String... args) {
         List<Class<?>> named = COMMANDS.stream()
                 .filter(command -> args.length > 0 && nameOf(command).equals(args[0]))
-                .filter(command -> command != HelpCommand.class) // which describes the others
+                .filter(command -> command != HelpCommand.class && command != CompletionCommand.class)
                 .toList();
         return commandLine(named.isEmpty() ? COMMANDS : named);
     }

@@ -80,7 +80,8 @@ final class SnapshotCommand extends BaseCommand {
 
         @Override
         public Integer call() {
-            return Main.runWork(spec.commandLine().getErr(), file + " exists only if it is complete", this::export);
+            return InterruptibleWork.run(
+                    spec.commandLine().getErr(), file + " exists only if it is complete", this::export);
         }
 
         private int export(ProgressListener progress) {
@@ -114,7 +115,7 @@ final class SnapshotCommand extends BaseCommand {
 
         @Override
         public Integer call() {
-            return Main.runWork(
+            return InterruptibleWork.run(
                     spec.commandLine().getErr(),
                     "The import may be incomplete. To do: run the same command again to complete it",
                     this::importInto);
@@ -175,7 +176,7 @@ final class SnapshotCommand extends BaseCommand {
 
         @Override
         public Integer call() {
-            return Main.runWork(spec.commandLine().getErr(), "Nothing was changed", this::verify);
+            return InterruptibleWork.run(spec.commandLine().getErr(), "Nothing was changed", this::verify);
         }
 
         private int verify(ProgressListener progress) {
@@ -212,7 +213,8 @@ final class SnapshotCommand extends BaseCommand {
 
         @Override
         public Integer call() {
-            return Main.runWork(spec.commandLine().getErr(), file + " exists only if it is complete", this::rescue);
+            return InterruptibleWork.run(
+                    spec.commandLine().getErr(), file + " exists only if it is complete", this::rescue);
         }
 
         private int rescue(ProgressListener progress) {

@@ -4,6 +4,7 @@ import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
 import io.unibus.node.bus.ClusterKey;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.protocol.JavaCrypto;
@@ -127,7 +128,7 @@ public final class TrainingRun {
         options.put(NodeOption.NAME, name);
         options.put(NodeOption.HTTP, ANY_PORT);
         options.put(NodeOption.NATS, ANY_PORT);
-        NodeConfig config = NodeConfig.load(OptionValues.resolve(options, Map.of()));
+        NodeConfig config = NodeConfigLoader.load(OptionValues.resolve(options, Map.of()));
         NodeLogging.forNode(config);
         return new Node(config);
     }

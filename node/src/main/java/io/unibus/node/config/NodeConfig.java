@@ -89,13 +89,4 @@ public record NodeConfig(
                 .flatMap(address -> ExposureRule.risk(address, busAuth, tls.isOn()).stream())
                 .toList();
     }
-
-    /**
-     * Validates the values of all options.
-     *
-     * @throws ConfigurationException with all problems at once
-     */
-    public static NodeConfig load(OptionValues values) {
-        return new NodeConfigLoader(values).load();
-    }
 }

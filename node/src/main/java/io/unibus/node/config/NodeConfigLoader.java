@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.slf4j.event.Level;
 
 /** Converts option values into a {@link NodeConfig}, and collects all problems instead of stopping at the first. */
-final class NodeConfigLoader {
+public final class NodeConfigLoader {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
     private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m)");
     private static final Pattern HOST_PORT = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[^:\\[\\]\\s]+):(\\d{1,5})");
@@ -34,13 +34,22 @@ final class NodeConfigLoader {
     private final List<String> problems;
     private boolean problemOnCommandLine;
 
-    NodeConfigLoader(OptionValues values) {
+    private NodeConfigLoader(OptionValues values) {
         this.values = values;
         this.problems = new ArrayList<>(values.problems());
         this.problemOnCommandLine = values.isProblemOnCommandLine();
     }
 
-    NodeConfig load() {
+    /**
+     * Validates the values of all options.
+     *
+     * @throws ConfigurationException with all problems at once
+     */
+    public static NodeConfig load(OptionValues values) {
+        return new NodeConfigLoader(values).load();
+    }
+
+    private NodeConfig load() {
         Path dataDir = option(NodeOption.DATA_DIR, Path.of("unibus-data"), Path::of)
                 .toAbsolutePath()
                 .normalize();

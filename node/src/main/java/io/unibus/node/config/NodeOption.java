@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The options of {@code unibus node}. The parser and {@code --help} are generated from this table, and a test compares
  * {@code docs/configuration.md} with it. Each option is also an environment variable and a key of the configuration
- * file. {@link NodeConfig#load} validates the values.
+ * file. {@link NodeConfigLoader#load} validates the values.
  */
 public enum NodeOption {
     DATA_DIR("DIR", "./unibus-data", "Directory for all data of the node; one node per directory."),

@@ -63,7 +63,7 @@ public final class OptionValues {
     record Given(String text, String source, boolean onCommandLine) {}
 
     /**
-     * Collects the values from flags, environment variables and the configuration file. {@link NodeConfig#load}
+     * Collects the values from flags, environment variables and the configuration file. {@link NodeConfigLoader#load}
      * reports the problems.
      */
     public static OptionValues resolve(Map<NodeOption, String> flags, Map<String, String> environment) {

@@ -4,6 +4,7 @@ import io.unibus.client.Identity;
 import io.unibus.node.Node;
 import io.unibus.node.NodeStore;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.host.DataDirectory;
@@ -38,7 +39,7 @@ final class ThrowawayNode implements AutoCloseable {
      * @param otherName another name by which clients may reach it, as behind a proxy
      */
     static ThrowawayNode in(Path dataDir, String otherName) {
-        NodeConfig config = NodeConfig.load(OptionValues.resolve(
+        NodeConfig config = NodeConfigLoader.load(OptionValues.resolve(
                 Map.of(
                         NodeOption.DATA_DIR, dataDir.toString(),
                         NodeOption.NAME, "demo",

@@ -18,6 +18,10 @@ import org.xnio.channels.StreamSourceChannel;
  * not by the announced length, and is limited for all requests together. All methods are called on the I/O thread.
  */
 final class BodyReader {
+    static final int MAX_BODY_BYTES = 1024 * 1024;
+    static final Problem BODY_TOO_LARGE =
+            Problem.of(413, "body-too-large", "A request body has at most " + MAX_BODY_BYTES + " bytes.");
+
     private static final Problem BROKEN = Problem.of(400, "http-400", "The request body is malformed or incomplete.");
     private static final Problem NO_MEMORY =
             Problem.of(503, "busy", "This node has too many requests under way; try again.");
@@ -59,8 +63,8 @@ final class BodyReader {
             Consumer<Problem> failure) {
         if (exchange.isRequestComplete()) {
             success.accept(new byte[0]);
-        } else if (exchange.getRequestContentLength() > RequestDispatcher.MAX_BODY_BYTES) {
-            failure.accept(RequestDispatcher.BODY_TOO_LARGE);
+        } else if (exchange.getRequestContentLength() > MAX_BODY_BYTES) {
+            failure.accept(BODY_TOO_LARGE);
         } else {
             new BodyReader(exchange, limits, budget, success, failure).begin();
         }
@@ -128,8 +132,8 @@ final class BodyReader {
                     body = new ByteArrayOutputStream(0); // frees the bytes, since the exchange keeps this reader
                     return () -> success.accept(whole);
                 }
-                if (body.size() + count > RequestDispatcher.MAX_BODY_BYTES) {
-                    return () -> failure.accept(RequestDispatcher.BODY_TOO_LARGE);
+                if (body.size() + count > MAX_BODY_BYTES) {
+                    return () -> failure.accept(BODY_TOO_LARGE);
                 }
                 if (!budget.hold(client, count)) {
                     return () -> failure.accept(NO_MEMORY);

@@ -30,7 +30,7 @@ final class DnsRebindingFilter implements HttpHandler {
     @Override
     public void handleRequest(HttpServerExchange exchange) throws Exception {
         if (enabled && !isAllowed(exchange.getRequestHeaders().getFirst(Headers.HOST))) {
-            RequestDispatcher.send(
+            AnswerSender.send(
                     exchange,
                     Problem.of(
                                     421,

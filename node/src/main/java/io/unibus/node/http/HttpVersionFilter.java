@@ -31,6 +31,6 @@ final class HttpVersionFilter implements HttpHandler {
         }
         exchange.setProtocol(Protocols.HTTP_1_1);
         exchange.setPersistent(false);
-        RequestDispatcher.send(exchange, UNSUPPORTED.answer().withHeader("Connection", "close"), limits);
+        AnswerSender.send(exchange, UNSUPPORTED.answer().withHeader("Connection", "close"), limits);
     }
 }

@@ -26,7 +26,7 @@ final class ProblemResponses implements HttpHandler {
         Problem problem = switch (exchange.getStatusCode()) {
             case StatusCodes.SERVICE_UNAVAILABLE ->
                 Problem.of(503, "busy", "This node is stopping, or has too many requests under way; try again.");
-            case StatusCodes.REQUEST_ENTITY_TOO_LARGE -> RequestDispatcher.BODY_TOO_LARGE;
+            case StatusCodes.REQUEST_ENTITY_TOO_LARGE -> BodyReader.BODY_TOO_LARGE;
             default ->
                 exchange.getStatusCode() < 400
                         ? null
@@ -38,7 +38,7 @@ final class ProblemResponses implements HttpHandler {
         if (problem == null) {
             return false;
         }
-        RequestDispatcher.send(exchange, problem.answer(), limits);
+        AnswerSender.send(exchange, problem.answer(), limits);
         return true;
     }
 }

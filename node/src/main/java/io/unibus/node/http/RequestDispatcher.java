@@ -4,12 +4,10 @@ import io.undertow.server.HttpHandler;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
-import io.undertow.util.HttpString;
 import io.undertow.util.StatusCodes;
 import io.unibus.store.NonBlockingReads;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.kv.ClockReading;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
@@ -23,10 +21,6 @@ import org.jspecify.annotations.Nullable;
  * the thread that the route names, and turns exceptions into problems.
  */
 final class RequestDispatcher implements HttpHandler {
-    static final int MAX_BODY_BYTES = 1024 * 1024;
-    static final Problem BODY_TOO_LARGE =
-            Problem.of(413, "body-too-large", "A request body has at most " + MAX_BODY_BYTES + " bytes.");
-
     /** Limits the requests that a worker thread handles, or that wait for one. */
     private static final int MAX_REQUESTS_IN_PROGRESS = 1024;
 
@@ -35,8 +29,6 @@ final class RequestDispatcher implements HttpHandler {
 
     private static final Problem CONTENT_CODED =
             Problem.of(415, "content-coded", "Send the request body without a Content-Encoding.");
-
-    private static final HttpString CONTENT_TYPE_OPTIONS = new HttpString("X-Content-Type-Options");
 
     private final RouteMatcher table;
     private final HttpMetrics metrics;
@@ -74,14 +66,14 @@ final class RequestDispatcher implements HttpHandler {
         Optional<RouteMatcher.Match> match = table.find(pathAsSent(exchange));
         count(exchange, match.map(RouteMatcher.Match::template).orElse("none"), begin);
         if (match.isEmpty()) {
-            send(exchange, NO_SUCH_ROUTE.answer(), limits);
+            AnswerSender.send(exchange, NO_SUCH_ROUTE.answer(), limits);
             return;
         }
         String method = exchange.getRequestMethod().toString();
         @Nullable Route route = match.get().byMethod().get(method.equals("HEAD") ? "GET" : method);
         if (route == null) {
             String allowed = String.join(", ", match.get().byMethod().keySet()).replace("GET", "GET, HEAD");
-            send(
+            AnswerSender.send(
                     exchange,
                     Problem.of(405, "method-not-allowed", "This path supports only " + allowed + ".")
                             .answer()
@@ -90,11 +82,11 @@ final class RequestDispatcher implements HttpHandler {
             return;
         }
         if (hasContentCoding(exchange)) {
-            send(exchange, CONTENT_CODED.answer().withHeader("Accept-Encoding", "identity"), limits);
+            AnswerSender.send(exchange, CONTENT_CODED.answer().withHeader("Accept-Encoding", "identity"), limits);
             return;
         }
         if (ApiLevelHeader.read(exchange).isEmpty()) {
-            send(exchange, ApiLevelHeader.MALFORMED.answer(), limits);
+            AnswerSender.send(exchange, ApiLevelHeader.MALFORMED.answer(), limits);
             return;
         }
         Map<String, String> parameters = match.get().parameters();
@@ -103,7 +95,7 @@ final class RequestDispatcher implements HttpHandler {
                 limits,
                 bodies,
                 body -> answer(exchange, route, new RouteRequest(exchange, parameters, body), begin),
-                problem -> send(exchange, problem.answer(), limits));
+                problem -> AnswerSender.send(exchange, problem.answer(), limits));
     }
 
     /**
@@ -173,7 +165,7 @@ final class RequestDispatcher implements HttpHandler {
 
     /** Sends an answer. What the client has not taken at once is limited by {@link UnsentAnswers}. */
     private void sendCounted(HttpServerExchange exchange, HttpAnswer answer) {
-        int length = send(exchange, answer, limits);
+        int length = AnswerSender.send(exchange, answer, limits);
         if (!exchange.isComplete()) { // Undertow writes the rest after this handler has returned
             unsent.add(exchange, length);
         }
@@ -219,26 +211,5 @@ final class RequestDispatcher implements HttpHandler {
             thread.getUncaughtExceptionHandler().uncaughtException(thread, e);
         }
         return ProblemMapper.of(e, route.toString()).answer();
-    }
-
-    /** Sends an answer with the fields of the request's API level, and returns the length of its body. */
-    static int send(HttpServerExchange exchange, HttpAnswer answer, HttpLimits limits) {
-        byte[] body = answer.body().bytes(ApiLevelHeader.ofAnswer(exchange));
-        exchange.setStatusCode(answer.status());
-        exchange.setReasonPhrase(Problem.title(answer.status()));
-        exchange.getResponseHeaders().put(Headers.CACHE_CONTROL, "no-store");
-        exchange.getResponseHeaders().put(CONTENT_TYPE_OPTIONS, "nosniff");
-        answer.headers().forEach((name, value) -> exchange.getResponseHeaders().put(new HttpString(name), value));
-        if (!answer.mediaType().isEmpty()) {
-            exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, answer.mediaType());
-        }
-        if (body.length == 0) {
-            exchange.endExchange();
-        } else if (exchange.isRequestComplete()) {
-            exchange.getResponseSender().send(ByteBuffer.wrap(body));
-        } else {
-            RequestDrain.sendBefore(exchange, body, limits);
-        }
-        return body.length;
     }
 }

@@ -50,6 +50,6 @@ final class TransferEncodingFilter implements HttpHandler {
     private void refuse(HttpServerExchange exchange, String reason) {
         exchange.setPersistent(false);
         Problem problem = Problem.of(400, "http-400", reason);
-        RequestDispatcher.send(exchange, problem.answer().withHeader("Connection", "close"), limits);
+        AnswerSender.send(exchange, problem.answer().withHeader("Connection", "close"), limits);
     }
 }

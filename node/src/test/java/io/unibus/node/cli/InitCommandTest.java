@@ -9,6 +9,7 @@ import io.unibus.client.SecretFile;
 import io.unibus.node.bus.ClusterKey;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import java.io.IOException;
@@ -131,7 +132,7 @@ class InitCommandTest {
     }
 
     private static NodeConfig load(Path directory) {
-        return NodeConfig.load(OptionValues.resolve(
+        return NodeConfigLoader.load(OptionValues.resolve(
                 Map.of(NodeOption.CONFIG, directory.resolve("node.properties").toString()), Map.of()));
     }
 }

@@ -3,7 +3,7 @@ package io.unibus.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.node.Node;
-import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.tls.TestAuthority;
@@ -40,7 +40,7 @@ final class TlsCommandIT {
     @BeforeAll
     static void start() {
         data = directory.resolve("data").toString();
-        Node starting = new Node(NodeConfig.load(OptionValues.resolve(
+        Node starting = new Node(NodeConfigLoader.load(OptionValues.resolve(
                 Map.of(
                         NodeOption.DATA_DIR, data,
                         NodeOption.HTTP, "127.0.0.1:0",

@@ -53,7 +53,7 @@ class ContainersTest {
     /** Returns the configuration of a node, which is alone in its container under the name of its service. */
     private static NodeConfig configOf(String service, Map<?, ?> definition) {
         assertThat(definition.get("hostname")).isEqualTo(service);
-        return NodeConfig.load(OptionValues.resolve(Map.of(), merged(mapping(definition, "environment"))));
+        return NodeConfigLoader.load(OptionValues.resolve(Map.of(), merged(mapping(definition, "environment"))));
     }
 
     /** Resolves the merge key of YAML 1.1, which Compose knows and YAML 1.2 does not. */

@@ -419,7 +419,7 @@ class NodeConfigTest {
                 "UNIBUS_PORT_8420_TCP_ADDR", "fd00::7",
                 "UNIBUS_NATS_PORT", "udp://10.0.0.8:4222");
         OptionValues values = OptionValues.resolve(NO_FLAGS, ofPod);
-        assertThat(NodeConfig.load(values).http())
+        assertThat(NodeConfigLoader.load(values).http())
                 .isEqualTo(load(NO_FLAGS, Map.of()).http());
         assertThat(values.ofServices()).containsExactlyInAnyOrderElementsOf(ofPod.keySet());
         assertThat(refused(NO_FLAGS, Map.of("UNIBUS_PORT", "8420 please")).problems())
@@ -429,7 +429,7 @@ class NodeConfigTest {
     }
 
     private static NodeConfig load(Map<NodeOption, String> flags, Map<String, String> environment) {
-        return NodeConfig.load(OptionValues.resolve(flags, environment));
+        return NodeConfigLoader.load(OptionValues.resolve(flags, environment));
     }
 
     private static ConfigurationException refused(Map<NodeOption, String> flags, Map<String, String> environment) {

@@ -311,14 +311,14 @@ class HttpServerIT {
 
     @Test
     void bodyOfOneMebibyteIsRead() throws Exception {
-        String padding = " ".repeat(RequestDispatcher.MAX_BODY_BYTES - 2);
+        String padding = " ".repeat(BodyReader.MAX_BODY_BYTES - 2);
         assertProblem(send(request("/users", "POST", "{" + padding + "}")), 400, "malformed-json");
         assertProblem(send(request("/users", "POST", "{" + padding + " }")), 413, "body-too-large");
     }
 
     @Test
     void burstOfBodiesThatGrowWhenReadIsRefused() throws Exception {
-        String objects = "{\"\":0},".repeat((RequestDispatcher.MAX_BODY_BYTES - 16) / 7);
+        String objects = "{\"\":0},".repeat((BodyReader.MAX_BODY_BYTES - 16) / 7);
         String body = "{\"a\":[" + objects + "0]}";
         List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();
         for (int i = 0; i < 48; i++) {

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.node.Node;
 import io.unibus.node.NodeStore;
-import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.control.SignedRoom;
@@ -73,7 +73,7 @@ class NodeIT {
 
     @BeforeAll
     static void start(@TempDir Path dataDir) {
-        Node starting = new Node(NodeConfig.load(OptionValues.resolve(
+        Node starting = new Node(NodeConfigLoader.load(OptionValues.resolve(
                 Map.of(
                         NodeOption.DATA_DIR, dataDir.toString(),
                         NodeOption.NAME, "node-1",

@@ -15,7 +15,7 @@ import io.unibus.client.UntrustedNodeException;
 import io.unibus.node.Node;
 import io.unibus.node.bus.ClusterAuthority;
 import io.unibus.node.bus.ClusterKey;
-import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.host.DataDirectory;
@@ -373,7 +373,7 @@ final class TlsIT {
         all.put(NodeOption.HTTP, "127.0.0.1:0");
         all.put(NodeOption.NATS, "127.0.0.1:0");
         all.put(NodeOption.OP_TIMEOUT, "5s");
-        Node starting = new Node(NodeConfig.load(OptionValues.resolve(all, Map.of())));
+        Node starting = new Node(NodeConfigLoader.load(OptionValues.resolve(all, Map.of())));
         node = starting;
         String ready = starting.start();
         http = URI.create(ready.replaceFirst(".* http=(\\S+) .*", "$1"));

@@ -3,6 +3,7 @@ package io.unibus.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import java.io.IOException;
@@ -31,7 +32,8 @@ final class NodeTlsTest {
 
     @Test
     void withoutTlsThereIsNothingToShow() {
-        NodeTls tls = new NodeTls(NodeConfig.load(OptionValues.resolve(Map.of(), Map.of())), InstantSource.system());
+        NodeTls tls =
+                new NodeTls(NodeConfigLoader.load(OptionValues.resolve(Map.of(), Map.of())), InstantSource.system());
         tls.open(hosts -> {
             throw new AssertionError("nothing is to be issued for " + hosts);
         });
@@ -44,7 +46,7 @@ final class NodeTlsTest {
 
     @Test
     void certificateOfTheNodesOwnMakingIsForAllNamesByWhichItIsAsked() {
-        NodeConfig config = NodeConfig.load(OptionValues.resolve(
+        NodeConfig config = NodeConfigLoader.load(OptionValues.resolve(
                 Map.of(
                         NodeOption.TLS, "auto",
                         NodeOption.HTTP, "0.0.0.0:8420",
@@ -65,7 +67,7 @@ final class NodeTlsTest {
                 .issue(TestAuthority.keyPair("EC", 256), TestAuthority.validFor(left), "127.0.0.1")
                 .writeTo(certificate, key);
         NodeTls tls = new NodeTls(
-                NodeConfig.load(OptionValues.resolve(
+                NodeConfigLoader.load(OptionValues.resolve(
                         Map.of(
                                 NodeOption.TLS, "files",
                                 NodeOption.TLS_CERT, certificate.toString(),
