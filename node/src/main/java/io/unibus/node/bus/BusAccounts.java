@@ -3,6 +3,8 @@ package io.unibus.node.bus;
 import io.unibus.embeddednats.NatsAccount;
 import io.unibus.embeddednats.NatsUser;
 import io.unibus.embeddednats.Secret;
+import io.unibus.node.bus.keys.BusKeys;
+import io.unibus.node.bus.login.AuthRequest;
 import io.unibus.protocol.BusSubjects;
 import java.util.List;
 import java.util.OptionalInt;

@@ -2,6 +2,8 @@ package io.unibus.node.bus;
 
 import io.nats.client.Connection;
 import io.unibus.embeddednats.NatsServer;
+import io.unibus.node.bus.keys.BusKeys;
+import io.unibus.node.bus.system.ControlConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

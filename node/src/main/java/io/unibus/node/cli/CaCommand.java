@@ -1,7 +1,7 @@
 package io.unibus.node.cli;
 
-import io.unibus.node.bus.ClusterAuthority;
-import io.unibus.node.bus.ClusterKey;
+import io.unibus.node.bus.keys.ClusterAuthority;
+import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;

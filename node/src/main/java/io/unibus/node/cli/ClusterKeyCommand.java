@@ -1,6 +1,6 @@
 package io.unibus.node.cli;
 
-import io.unibus.node.bus.ClusterKey;
+import io.unibus.node.bus.keys.ClusterKey;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package io.unibus.node.cli;
 
 import io.unibus.embeddednats.HostPort;
-import io.unibus.node.bus.ClusterKey;
+import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;

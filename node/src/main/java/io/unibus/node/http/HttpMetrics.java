@@ -11,7 +11,7 @@ import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.node.bus.NodeBus;
-import io.unibus.node.bus.ServerStatistics;
+import io.unibus.node.bus.system.ServerStatistics;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.DenialReason;

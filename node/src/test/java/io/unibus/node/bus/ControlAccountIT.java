@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.Connection;
 import io.unibus.embeddednats.NatsBinary;
+import io.unibus.node.bus.keys.BusKeys;
+import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import java.io.IOException;

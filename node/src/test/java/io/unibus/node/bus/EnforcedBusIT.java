@@ -9,6 +9,8 @@ import io.nats.client.Subscription;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
 import io.unibus.node.TestNode;
+import io.unibus.node.bus.login.BusPermissions;
+import io.unibus.node.bus.login.SubjectAllowlist;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.control.GrantedRoom;
 import io.unibus.protocol.HistoryPolicy;

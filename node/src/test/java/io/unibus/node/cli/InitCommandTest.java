@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
-import io.unibus.node.bus.ClusterKey;
+import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.NodeConfigLoader;

@@ -1,0 +1,185 @@
+package io.unibus.node.bus.access;
+
+import io.unibus.node.bus.system.ServerRequests;
+import io.unibus.node.control.BusAccess;
+import io.unibus.node.control.ControlPlane;
+import io.unibus.node.host.DaemonWorker;
+import io.unibus.protocol.Endpoint;
+import io.unibus.store.AccessListener;
+import io.unibus.store.errors.StoreException;
+import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.store.errors.StoreUnusableException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies changes of access to live connections, with bus-auth {@code enforce}. A connection that has lost a permission
+ * is closed; its client reconnects with the remaining ones. New permissions are granted by {@link GrantReloader}.
+ * Thread-safe; closed by {@link EnforcedAccess}.
+ *
+ * <p>Connections to another node are closed by that node. If it does not do so in time, for instance because it is
+ * paused, this node closes them.
+ */
+final class AccessEnforcer implements AccessListener, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(AccessEnforcer.class);
+
+    /** The time that another node has to close its own connection before this node does. */
+    private static final Duration REMOTE_GRACE = Duration.ofMillis(300);
+
+    private static final Duration RETRY = Duration.ofMillis(200);
+
+    private final PeerConnectionRegistry registry;
+    private final ServerRequests servers;
+    private final GrantReloader reloader;
+    private final DaemonWorker worker = new DaemonWorker("bus-access");
+    private final DaemonWorker kicks = new DaemonWorker("bus-kicks");
+    private volatile Optional<ControlPlane> control = Optional.empty();
+    private volatile Predicate<String> isEnforced = server -> true;
+    private volatile boolean unreadableLogged;
+    private Set<Endpoint> changed = new HashSet<>();
+    private boolean allChanged;
+    private boolean checkIsDue;
+
+    AccessEnforcer(PeerConnectionRegistry registry, ServerRequests servers, GrantReloader reloader) {
+        this.registry = registry;
+        this.servers = servers;
+        this.reloader = reloader;
+    }
+
+    /**
+     * Begins to check connections.
+     *
+     * @param isEnforcedBy returns whether the server of a name belongs to a node with bus-auth {@code enforce};
+     *     connections to other servers are not closed
+     */
+    void start(ControlPlane present, Predicate<String> isEnforcedBy) {
+        isEnforced = isEnforcedBy;
+        control = Optional.of(present);
+        anyAccessMayHaveChanged();
+    }
+
+    /**
+     * Returns the permissions of an endpoint on the bus.
+     *
+     * @throws StoreException when they cannot be confirmed now
+     */
+    BusAccess accessOf(Endpoint endpoint) {
+        return control.orElseThrow(() -> new StoreUnavailableException("the store is not open yet", null))
+                .busAccess(endpoint);
+    }
+
+    @Override
+    public void accessMayHaveChanged(Endpoint endpoint) {
+        if (registry.has(endpoint)) {
+            scheduleCheck(List.of(endpoint), false, Duration.ZERO);
+        }
+    }
+
+    @Override
+    public void anyAccessMayHaveChanged() {
+        scheduleCheck(List.of(), true, Duration.ZERO);
+    }
+
+    private void scheduleCheck(Collection<Endpoint> endpoints, boolean all, Duration delay) {
+        synchronized (this) {
+            changed.addAll(endpoints);
+            allChanged |= all;
+            if (checkIsDue) {
+                return;
+            }
+            checkIsDue = true;
+        }
+        worker.after(delay.toMillis(), this::check);
+    }
+
+    private synchronized Set<Endpoint> takeChanged() {
+        Set<Endpoint> taken = changed;
+        if (allChanged) {
+            taken.addAll(registry.endpoints());
+        }
+        changed = new HashSet<>();
+        allChanged = false;
+        checkIsDue = false;
+        return taken;
+    }
+
+    private void check() {
+        Set<Endpoint> endpoints = takeChanged();
+        Set<Endpoint> undecided = new HashSet<>(endpoints);
+        try {
+            for (Endpoint endpoint : endpoints) {
+                if (tryCheck(endpoint)) {
+                    undecided.remove(endpoint);
+                }
+            }
+        } catch (StoreException e) { // the others cannot be read now either
+            log.debug("the access of {} endpoints cannot be read now: {}", undecided.size(), e.getMessage());
+        } finally {
+            if (!undecided.isEmpty()) {
+                scheduleCheck(undecided, false, RETRY);
+            }
+        }
+    }
+
+    private boolean tryCheck(Endpoint endpoint) {
+        try {
+            compare(endpoint, accessOf(endpoint));
+            return true;
+        } catch (StoreUnusableException e) {
+            if (!unreadableLogged) {
+                unreadableLogged = true;
+                log.warn(
+                        "the permissions of {} cannot be read, so its connections keep their present ones: {}",
+                        endpoint,
+                        e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    private void compare(Endpoint endpoint, BusAccess access) {
+        for (PeerConnection connection : registry.of(endpoint)) {
+            PeerConnection.Effect effect = connection.compare(access);
+            if (connection.isLocal() && effect == PeerConnection.Effect.LOSS) {
+                kick(connection);
+            } else if (connection.isLocal() && effect == PeerConnection.Effect.GAIN) {
+                reloader.request();
+            } else if (effect == PeerConnection.Effect.LOSS) {
+                kicks.after(REMOTE_GRACE.toMillis(), () -> kickRemote(connection));
+            }
+        }
+    }
+
+    private void kickRemote(PeerConnection connection) {
+        if (registry.find(connection.id()).isPresent() && isEnforced.test(connection.serverName())) {
+            kick(connection);
+        }
+    }
+
+    private void kick(PeerConnection connection) {
+        var unused = servers.kick(connection.id()).whenComplete((closed, failure) -> {
+            if (failure == null) {
+                registry.remove(connection.id());
+                if (closed) {
+                    log.info("closed a connection of {}, which has lost permissions", connection.endpoint());
+                }
+            } else if (registry.find(connection.id()).isPresent()) {
+                log.debug("a connection of {} could not be closed: {}", connection.endpoint(), failure.toString());
+                scheduleCheck(List.of(connection.endpoint()), false, RETRY);
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        worker.end();
+        kicks.end();
+    }
+}

@@ -1,0 +1,141 @@
+package io.unibus.node.bus.access;
+
+import io.unibus.node.bus.login.AuthRequest;
+import io.unibus.node.bus.system.ConnectionId;
+import io.unibus.node.control.BusAccess;
+import io.unibus.node.control.GrantedRoom;
+import io.unibus.protocol.Endpoint;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A connection of a peer to any server of the cluster, and its permissions. Exists from the login on. Thread-safe. */
+final class PeerConnection {
+    private final ConnectionId id;
+    private final String serverName;
+    private final boolean local;
+    private final Endpoint endpoint;
+    /** The time of the login, in nanoseconds of this process's clock. */
+    private final long enteredAtNanos;
+
+    /** The rooms of its permissions; null while the login is being decided. */
+    private @Nullable Set<GrantedRoom> granted;
+
+    /** True after a loss, until it is closed. */
+    private boolean closing;
+
+    private boolean changedMeanwhile;
+    private boolean established;
+    private boolean missing;
+
+    private PeerConnection(AuthRequest request, boolean local, Endpoint endpoint, long enteredAtNanos) {
+        this.id = request.connection();
+        this.serverName = request.serverName();
+        this.local = local;
+        this.endpoint = endpoint;
+        this.enteredAtNanos = enteredAtNanos;
+    }
+
+    /** Creates a connection to this node's server. */
+    static PeerConnection local(AuthRequest request, Endpoint endpoint, long enteredAtNanos) {
+        return new PeerConnection(request, true, endpoint, enteredAtNanos);
+    }
+
+    /** Creates a connection to another node's server. */
+    static PeerConnection remote(AuthRequest request, Endpoint endpoint, long enteredAtNanos) {
+        return new PeerConnection(request, false, endpoint, enteredAtNanos);
+    }
+
+    /** The effects of a change of access on a connection. */
+    enum Effect {
+        NONE,
+        /** The endpoint has permissions that the connection lacks. */
+        GAIN,
+        /** The connection has permissions that the endpoint has lost. */
+        LOSS
+    }
+
+    ConnectionId id() {
+        return id;
+    }
+
+    String serverName() {
+        return serverName;
+    }
+
+    boolean isLocal() {
+        return local;
+    }
+
+    Endpoint endpoint() {
+        return endpoint;
+    }
+
+    long enteredAtNanos() {
+        return enteredAtNanos;
+    }
+
+    /** Returns the rooms of its permissions; empty while its login is being decided. */
+    synchronized Optional<Set<GrantedRoom>> granted() {
+        return Optional.ofNullable(granted);
+    }
+
+    /**
+     * Sets the rooms of its permissions.
+     *
+     * @return whether the access of the endpoint has changed since the login began, and must be compared again
+     */
+    synchronized boolean grant(Set<GrantedRoom> rooms) {
+        granted = rooms;
+        return changedMeanwhile;
+    }
+
+    /**
+     * Compares its permissions with the present access of its endpoint, and adds new ones. After a loss, it keeps only those
+     * that remain: the server may ask for them again before it closes the connection. The permissions that another
+     * node has granted are not known here; they are assumed to be the access of the endpoint at the first comparison.
+     */
+    synchronized Effect compare(BusAccess access) {
+        Optional<Set<GrantedRoom>> now =
+                access instanceof BusAccess.Granted rooms ? Optional.of(rooms.rooms()) : Optional.empty();
+        if (granted == null) {
+            changedMeanwhile = true;
+            if (!local) {
+                granted = now.orElse(null);
+            }
+            return !local && established && now.isEmpty() ? Effect.LOSS : Effect.NONE;
+        }
+        Set<GrantedRoom> present = now.orElse(Set.of());
+        if (closing || now.isEmpty() || !present.containsAll(granted)) {
+            closing = true;
+            granted = granted.stream().filter(present::contains).collect(Collectors.toUnmodifiableSet());
+            return Effect.LOSS;
+        }
+        if (present.size() == granted.size()) {
+            return Effect.NONE;
+        }
+        granted = present;
+        return Effect.GAIN;
+    }
+
+    /** Marks it as established: the server has admitted it. */
+    synchronized void establish() {
+        established = true;
+        missing = false;
+    }
+
+    /**
+     * Marks it as missing in the server's list of connections. Returns whether it was missing in the list before as
+     * well.
+     */
+    synchronized boolean markMissing() {
+        boolean before = missing;
+        missing = true;
+        return before;
+    }
+
+    synchronized boolean isEstablished() {
+        return established;
+    }
+}

@@ -1,0 +1,98 @@
+package io.unibus.node.bus.login;
+
+import io.nats.client.Connection;
+import io.nats.client.Dispatcher;
+import io.nats.client.Message;
+import io.nats.client.support.JsonValue;
+import io.unibus.protocol.MalformedException;
+import java.nio.charset.StandardCharsets;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the child's authorization callout: asks a {@link LoginPolicy} whether a client may log in to the account of
+ * the peers. In a cluster each node receives the requests of all servers, and answers only those of its own child.
+ *
+ * <p>Source of the message forms: the NATS documentation of the authorization callout, version 2 of its claims.
+ */
+public final class AuthCalloutResponder {
+    /** The subject on which the server publishes its requests, in the account that its configuration names. */
+    private static final String SUBJECT = "$SYS.REQ.USER.AUTH";
+
+    private static final Logger log = LoggerFactory.getLogger(AuthCalloutResponder.class);
+
+    private final CalloutJwtIssuer issuer;
+    private final String account;
+    private final String user;
+    private final LoginPolicy policy;
+
+    /**
+     * @param account the account that admitted clients belong to
+     * @param user the name of a configured user of that account; without one, a reload of the configuration would close
+     *     the connections
+     */
+    public AuthCalloutResponder(CalloutJwtIssuer issuer, String account, String user, LoginPolicy policy) {
+        this.issuer = issuer;
+        this.account = account;
+        this.user = user;
+        this.policy = policy;
+    }
+
+    /** Answers requests on a thread of the connection, until the connection is closed. */
+    public void serve(Connection connection) {
+        Dispatcher dispatcher = connection.createDispatcher(message -> answer(connection, message));
+        dispatcher.subscribe(SUBJECT);
+    }
+
+    private void answer(Connection connection, Message message) {
+        try {
+            AuthRequest request = AuthRequest.parse(message.getData());
+            if (request.connection()
+                    .serverId()
+                    .equals(connection.getServerInfo().getServerId())) {
+                policy.decide(request, new SignedReply(connection, request, message.getReplyTo()));
+            } else {
+                policy.recordRemote(request);
+            }
+        } catch (MalformedException e) {
+            log.error("a login to the bus could not be decided: {}", e.getMessage());
+        }
+    }
+
+    /** Signs and publishes the answer. */
+    private final class SignedReply implements AuthReply {
+        private final Connection connection;
+        private final AuthRequest request;
+        private final String replyTo;
+
+        SignedReply(Connection connection, AuthRequest request, String replyTo) {
+            this.connection = connection;
+            this.request = request;
+            this.replyTo = replyTo;
+        }
+
+        @Override
+        public void allow(BusPermissions permissions) {
+            String jwt = issuer.issue(request.userKey(), user, account, permissions.toJson());
+            publish("\"jwt\":\"" + jwt + '"');
+        }
+
+        @Override
+        public void refuse(String reason) {
+            publish("\"error\":" + new JsonValue(reason).toJson());
+        }
+
+        private void publish(String content) {
+            String answer = issuer.issue(
+                    request.userKey(),
+                    request.userKey(),
+                    request.connection().serverId(),
+                    '{' + content + ",\"type\":\"authorization_response\",\"version\":2}");
+            try {
+                connection.publish(replyTo, answer.getBytes(StandardCharsets.US_ASCII));
+            } catch (IllegalStateException e) {
+                log.debug("a login could not be answered any more: {}", e.getMessage());
+            }
+        }
+    }
+}

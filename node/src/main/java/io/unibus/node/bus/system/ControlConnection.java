@@ -1,0 +1,206 @@
+package io.unibus.node.bus.system;
+
+import io.nats.client.Connection;
+import io.nats.client.ConnectionListener;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.unibus.client.FilteredDataPort;
+import io.unibus.node.bus.NodeBus;
+import io.unibus.node.bus.keys.BusKeys;
+import io.unibus.node.bus.keys.KeyLogin;
+import io.unibus.node.host.DaemonWorker;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A connection of this node to its child, as the user of one account. It is restored automatically: jnats reconnects to
+ * the same address, and this class logs in again when the child has another address or jnats has given up. Thread-safe;
+ * closed by {@link NodeBus}.
+ */
+public final class ControlConnection implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ControlConnection.class);
+
+    private static final Duration LOGIN_LIMIT = Duration.ofSeconds(2);
+    /** Short at first: logins of reconnecting peers can only be decided once the node is connected. */
+    private static final Duration RECONNECT_WAIT = Duration.ofMillis(10);
+
+    private static final Duration LONG_RECONNECT_WAIT = Duration.ofMillis(100);
+    private static final int SHORT_WAITS = 500;
+
+    private static final Duration RETRY_WAIT = Duration.ofMillis(500);
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
+    private static final int PINGS_WITHOUT_ANSWER = 2;
+
+    private final Supplier<String> url;
+    private final Optional<SSLContext> tls;
+    private final BusKeys user;
+    private final Consumer<Connection> onLogin;
+    private final Runnable onReconnect;
+    /** Logs in, one attempt at a time. */
+    private final DaemonWorker logins = new DaemonWorker("bus-login");
+
+    private volatile @Nullable Login login;
+
+    /**
+     * @param url returns the present address of the child
+     * @param tls decides which certificates are trusted; empty if the child does not use TLS
+     * @param onLogin creates the subscriptions of each new connection
+     * @param onReconnect called when the connection is established again, after which messages may be missing
+     */
+    public ControlConnection(
+            Supplier<String> url,
+            Optional<SSLContext> tls,
+            BusKeys user,
+            Consumer<Connection> onLogin,
+            Runnable onReconnect) {
+        this.url = url;
+        this.tls = tls;
+        this.user = user;
+        this.onLogin = onLogin;
+        this.onReconnect = onReconnect;
+    }
+
+    private record Login(Connection connection, String url) {}
+
+    /**
+     * Logs in, and returns when the server has processed the subscriptions of {@code onLogin}.
+     *
+     * @param limit the time within which attempts are repeated; on a starved machine a single one can time out
+     * @throws IOException when no attempt succeeded within the limit
+     */
+    public void open(Duration limit) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (true) {
+            String address = url.get();
+            try {
+                login = logIn(address);
+                onReconnect.run();
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() - deadline >= 0) {
+                    throw e;
+                }
+                log.info("no login to nats-server at {} yet, trying again: {}", address, e.getMessage());
+                Thread.sleep(RETRY_WAIT.toMillis());
+            }
+        }
+    }
+
+    /**
+     * Logs in again in the background, if the child has another address. To be called whenever the child has become
+     * ready.
+     */
+    public void ensureLogin() {
+        ensureLoginAfter(Duration.ZERO);
+    }
+
+    /** Returns the present connection, which may be reconnecting; empty before the first login. */
+    public Optional<Connection> connection() {
+        return Optional.ofNullable(login).map(Login::connection);
+    }
+
+    public boolean isConnected() {
+        @Nullable Login current = login;
+        return current != null && current.connection().getStatus() == Connection.Status.CONNECTED;
+    }
+
+    private void ensureLoginAfter(Duration wait) {
+        logins.after(wait.toMillis(), this::logInAnewIfNeeded);
+    }
+
+    private void logInAnewIfNeeded() {
+        @Nullable Login current = login;
+        if (current == null) {
+            return; // not opened yet
+        }
+        String wanted = "";
+        try {
+            wanted = url.get();
+            if (current.url().equals(wanted) && !isClosed(current)) {
+                return; // jnats reconnects
+            }
+            Login next = logIn(wanted);
+            login = next;
+            onReconnect.run();
+            log.info("logged in to nats-server again, at {}", wanted);
+            current.connection().close();
+            if (isClosed(next)) { // closed before `connectionChanged` could recognize it
+                ensureLogin();
+            }
+        } catch (IOException | RuntimeException e) {
+            log.warn("the node cannot log in to its nats-server at {}, trying again: {}", wanted, e.getMessage());
+            ensureLoginAfter(RETRY_WAIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Login logIn(String address) throws IOException, InterruptedException {
+        Options.Builder options = Options.builder()
+                .server(address)
+                .connectionName("unibus node")
+                .authHandler(new KeyLogin(user))
+                .connectionTimeout(LOGIN_LIMIT)
+                .maxReconnects(-1)
+                // A handler instead of reconnectWait, whose jitter cannot be zero.
+                .reconnectDelayHandler(rounds -> rounds < SHORT_WAITS ? RECONNECT_WAIT : LONG_RECONNECT_WAIT)
+                .pingInterval(PING_INTERVAL)
+                .maxPingsOut(PINGS_WITHOUT_ANSWER)
+                .reconnectBufferSize(0) // never send a message late
+                .reportNoResponders()
+                .errorListener(new QuietErrors())
+                .dataPortType(FilteredDataPort.class.getName())
+                .connectionListener(this::connectionChanged);
+        tls.ifPresent(options::sslContext);
+        Connection connection = Nats.connect(options.build());
+        try {
+            onLogin.accept(connection);
+            connection.flush(LOGIN_LIMIT);
+        } catch (TimeoutException | IllegalStateException e) {
+            connection.close();
+            throw new IOException("it did not answer within " + LOGIN_LIMIT.toSeconds() + " s", e);
+        }
+        return new Login(connection, address);
+    }
+
+    /**
+     * Logs in again when jnats has closed the connection. It does so after two refusals, which can come from another
+     * server on the old port.
+     */
+    private void connectionChanged(Connection connection, ConnectionListener.Events event) {
+        @Nullable Login current = login;
+        if (event == ConnectionListener.Events.RECONNECTED) {
+            onReconnect.run();
+        }
+        if (event == ConnectionListener.Events.CLOSED
+                && current != null
+                && current.connection().equals(connection)) {
+            ensureLogin();
+        }
+    }
+
+    private static boolean isClosed(Login login) {
+        return login.connection().getStatus() == Connection.Status.CLOSED;
+    }
+
+    @Override
+    public void close() {
+        logins.end();
+        try {
+            @Nullable Login current = login;
+            if (current != null) {
+                current.connection().close();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

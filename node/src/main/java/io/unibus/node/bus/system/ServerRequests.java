@@ -1,0 +1,161 @@
+package io.unibus.node.bus.system;
+
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.support.JsonParseException;
+import io.nats.client.support.JsonParser;
+import io.nats.client.support.JsonValue;
+import io.nats.client.support.JsonValueUtils;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to the servers of the cluster, in the system account. Each is limited by {@link #LIMIT}, a reload by
+ * {@link #RELOAD_LIMIT}. Thread-safe.
+ *
+ * <p>Source of the forms: the NATS documentation of system events and services.
+ */
+public final class ServerRequests {
+    static final Duration LIMIT = Duration.ofSeconds(2);
+    /** Limits a reload, in which the server repeats the callout for each connection in turn. */
+    static final Duration RELOAD_LIMIT = Duration.ofSeconds(30);
+
+    private static final int PAGE = 1024;
+    /** Limits the size of a list of subscriptions, since clients choose the subjects. */
+    private static final int MOST_BYTES = 4 << 20;
+
+    private final Supplier<Optional<Connection>> system;
+
+    /** @param system returns the present connection to the system account */
+    public ServerRequests(Supplier<Optional<Connection>> system) {
+        this.system = system;
+    }
+
+    /** Closes a connection. Completes with whether it existed; fails when the server does not answer. */
+    public CompletableFuture<Boolean> kick(ConnectionId connection) {
+        return request(connection.serverId(), "KICK", "{\"cid\":" + connection.number() + "}", LIMIT)
+                .thenApply(answer -> errorIn(answer).isEmpty());
+    }
+
+    /**
+     * Makes a server reload its configuration and repeat the callout for each connection. Fails when the server
+     * refuses.
+     */
+    public CompletableFuture<Void> reload(String serverId) {
+        return request(serverId, "RELOAD", "", RELOAD_LIMIT).thenAccept(ServerRequests::requireNoError);
+    }
+
+    /** Returns what a server has counted. Fails when it does not answer. */
+    public CompletableFuture<ServerStatistics> statistics(String serverId) {
+        return request(serverId, "VARZ", "", LIMIT).thenApply(ServerStatistics::of);
+    }
+
+    /** Returns the client ids of the open connections of an account's users to a server. */
+    public Set<Long> connections(String serverId, String account) throws ExecutionException, InterruptedException {
+        return subscriptionCounts(serverId, account).keySet();
+    }
+
+    /**
+     * Returns the number of subscriptions of each open connection of an account's users to a server, by client id.
+     *
+     * <p>The list is read page by page, and a connection that closes meanwhile can hide another one. Only a connection
+     * that is missing in two lists in a row is certainly gone.
+     *
+     * @throws ExecutionException when the server does not answer
+     */
+    public Map<Long, Long> subscriptionCounts(String serverId, String account)
+            throws ExecutionException, InterruptedException {
+        Map<Long, Long> counts = new HashMap<>();
+        int offset = 0;
+        long total;
+        do {
+            String payload =
+                    "{\"acc\":\"" + account + "\",\"limit\":" + PAGE + ",\"offset\":" + offset + ",\"sort\":\"cid\"}";
+            JsonValue answer = request(serverId, "CONNZ", payload, LIMIT).get();
+            requireNoError(answer);
+            JsonValue data = JsonValueUtils.readObject(answer, "data");
+            JsonValueUtils.readArray(data, "connections")
+                    .forEach(connection -> counts.put(
+                            JsonValueUtils.readLong(connection, "cid", 0),
+                            JsonValueUtils.readLong(connection, "subscriptions", 0)));
+            total = JsonValueUtils.readLong(data, "total", 0);
+            offset += PAGE;
+        } while (offset < total);
+        return counts;
+    }
+
+    /**
+     * Returns the subjects that a connection subscribes to; an empty list when it is gone, and nothing when the list is
+     * larger than {@link #MOST_BYTES}.
+     *
+     * @throws ExecutionException when the server does not answer
+     */
+    public Optional<List<String>> subscriptions(ConnectionId connection)
+            throws ExecutionException, InterruptedException {
+        String payload = "{\"cid\":" + connection.number() + ",\"subscriptions\":true}";
+        Message answer =
+                requestMessage(connection.serverId(), "CONNZ", payload, LIMIT).get();
+        if (answer.getData().length > MOST_BYTES) {
+            return Optional.empty();
+        }
+        JsonValue json = parse(answer);
+        requireNoError(json);
+        return Optional.of(JsonValueUtils.readArray(JsonValueUtils.readObject(json, "data"), "connections").stream()
+                .flatMap(one -> JsonValueUtils.readStringList(one, "subscriptions_list").stream())
+                .toList());
+    }
+
+    private CompletableFuture<JsonValue> request(String serverId, String service, String payload, Duration limit) {
+        return requestMessage(serverId, service, payload, limit).thenApply(ServerRequests::parse);
+    }
+
+    private CompletableFuture<Message> requestMessage(String serverId, String service, String payload, Duration limit) {
+        Optional<Connection> connection = system.get();
+        if (connection.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("the node is not logged in to the system account"));
+        }
+        try {
+            return connection
+                    .get()
+                    .requestWithTimeout(
+                            "$SYS.REQ.SERVER." + serverId + "." + service,
+                            payload.getBytes(StandardCharsets.UTF_8),
+                            limit)
+                    .orTimeout(
+                            limit.toMillis(),
+                            TimeUnit.MILLISECONDS); // jnats checks its own time-outs only periodically
+        } catch (IllegalStateException e) { // not connected now
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static JsonValue parse(Message answer) {
+        try {
+            return JsonParser.parse(answer.getData());
+        } catch (JsonParseException e) {
+            throw new IllegalStateException("a server's answer is not JSON", e);
+        }
+    }
+
+    private static Optional<String> errorIn(JsonValue answer) {
+        @Nullable JsonValue error = JsonValueUtils.readValue(answer, "error");
+        return error == null || error.type == JsonValue.Type.NULL ? Optional.empty() : Optional.of(error.toString());
+    }
+
+    private static void requireNoError(JsonValue answer) {
+        errorIn(answer).ifPresent(error -> {
+            throw new IllegalStateException("a server refused a request: " + error);
+        });
+    }
+}
