@@ -1,5 +1,6 @@
 package io.unibus.node.http;
 
+import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.protocol.Headers;
 import java.net.http.HttpResponse;
 import java.util.Map;

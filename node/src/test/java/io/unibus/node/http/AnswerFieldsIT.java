@@ -14,6 +14,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.node.control.MemoryStore;
 import io.unibus.node.control.SignedRoom;
 import io.unibus.node.host.Version;
+import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.node.tls.TrustedCa;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Endpoint;

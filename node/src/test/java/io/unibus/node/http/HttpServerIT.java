@@ -11,6 +11,8 @@ import ch.qos.logback.core.read.ListAppender;
 import io.unibus.client.Identity;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.control.MemoryStore;
+import io.unibus.node.http.transport.BodyReader;
+import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.User;

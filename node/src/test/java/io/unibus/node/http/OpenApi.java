@@ -7,6 +7,7 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
+import io.unibus.node.http.exchange.HttpAnswer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;

@@ -12,11 +12,11 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /** The callers in tests. */
-final class Peers {
-    static final Endpoint ALICE = endpoint(1);
+public final class Peers {
+    public static final Endpoint ALICE = endpoint(1);
     static final Endpoint BOB = endpoint(2);
     static final Endpoint CAROL = endpoint(3);
-    static final Endpoint ADMIN = endpoint(4);
+    public static final Endpoint ADMIN = endpoint(4);
     static final Endpoint REVOKED = endpoint(5);
 
     private static final Instant LONG_AGO = Instant.parse("2026-01-01T00:00:00Z");
@@ -41,7 +41,7 @@ final class Peers {
     }
 
     /** Returns the identity of one of these endpoints. */
-    static Identity identityOf(Endpoint endpoint) {
+    public static Identity identityOf(Endpoint endpoint) {
         return IntStream.rangeClosed(1, 5)
                 .mapToObj(Peers::identity)
                 .filter(identity -> identity.endpoint().equals(endpoint))
@@ -50,7 +50,7 @@ final class Peers {
     }
 
     /** Adds {@link #ADMIN} to the allowlist, and adds and revokes {@link #REVOKED}. */
-    static void addTo(Store store) {
+    public static void addTo(Store store) {
         store.addUser(User.active(ADMIN, new Handle("admin"), UserRole.ADMIN, LONG_AGO));
         store.addUser(User.active(REVOKED, new Handle("mallory"), UserRole.MEMBER, LONG_AGO));
         store.revokeUser(REVOKED, LONG_AGO);

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** A connection that sends exactly the given bytes. Reads time out after ten seconds. */
-final class RawConnection implements AutoCloseable {
+public final class RawConnection implements AutoCloseable {
     private static final int READ_LIMIT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
 
     private final Socket socket;
@@ -21,7 +21,7 @@ final class RawConnection implements AutoCloseable {
         this.socket = socket;
     }
 
-    static RawConnection to(String url) throws IOException {
+    public static RawConnection to(String url) throws IOException {
         return connect(url, new Socket());
     }
 
@@ -41,14 +41,14 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** @param head the status line and header fields, each with its CRLF */
-    record Response(int status, String head, String body) {}
+    public record Response(int status, String head, String body) {}
 
     /** Sends lines, each with CRLF. */
     RawConnection sendLines(String... lines) throws IOException {
         return send(String.join("\r\n", lines) + "\r\n");
     }
 
-    RawConnection send(String text) throws IOException {
+    public RawConnection send(String text) throws IOException {
         return send(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -74,7 +74,7 @@ final class RawConnection implements AutoCloseable {
     }
 
     /** Ends the output, and returns everything that the server sends until it closes the connection. */
-    String readAll() throws IOException {
+    public String readAll() throws IOException {
         socket.shutdownOutput();
         return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -16,13 +16,13 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** A request that is sent over a real socket exactly as the test has written it, whatever was signed. */
-final class SentRequest {
-    final List<String> fields = new ArrayList<>();
-    String server;
-    String method;
-    String target;
-    String host;
-    String body;
+public final class SentRequest {
+    public final List<String> fields = new ArrayList<>();
+    public String server;
+    public String method;
+    public String target;
+    public String host;
+    public String body;
 
     private SentRequest(String server, String method, String target, String body) {
         this.server = server;
@@ -32,16 +32,16 @@ final class SentRequest {
         this.body = body;
     }
 
-    static SentRequest to(String server, String method, String target, String body) {
+    public static SentRequest to(String server, String method, String target, String body) {
         return new SentRequest(server, method, target, body);
     }
 
-    SentRequest signedBy(Identity signer) {
+    public SentRequest signedBy(Identity signer) {
         return signedBy(
                 signer, signer.endpoint(), Instant.now(), UUID.randomUUID().toString());
     }
 
-    SentRequest signedBy(Identity signer, Endpoint keyId, Instant created, String nonce) {
+    public SentRequest signedBy(Identity signer, Endpoint keyId, Instant created, String nonce) {
         boolean withBody = !body.isEmpty();
         Optional<String> digest = withBody ? Optional.of(ContentDigest.of(bytes(body))) : Optional.empty();
         RequestSignature signature = RequestSignature.of(keyId, created, nonce, withBody);
@@ -53,19 +53,19 @@ final class SentRequest {
         return this;
     }
 
-    SentRequest naming(Identity caller) {
+    public SentRequest naming(Identity caller) {
         fields.add("Unibus-Endpoint: " + caller.endpoint());
         return this;
     }
 
     /** Replaces text in the header fields, as an attacker between client and node could. */
-    SentRequest altered(String text, String by) {
+    public SentRequest altered(String text, String by) {
         fields.replaceAll(field -> field.replace(text, by));
         return this;
     }
 
     /** Returns the status, followed by the code if the answer is a problem. */
-    String answer() throws IOException {
+    public String answer() throws IOException {
         RawConnection.Response response = response();
         return response.status() < 400
                 ? Integer.toString(response.status())
@@ -73,7 +73,7 @@ final class SentRequest {
                         + JsonObject.parse(bytes(response.body())).requiredString("code");
     }
 
-    RawConnection.Response response() throws IOException {
+    public RawConnection.Response response() throws IOException {
         try (RawConnection connection = RawConnection.to(server)) {
             List<String> lines = new ArrayList<>(List.of(method + " " + target + " HTTP/1.1", "Host: " + host));
             lines.addAll(fields);

@@ -14,6 +14,12 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.history.TestHistories;
 import io.unibus.node.host.NodeInfo;
+import io.unibus.node.http.auth.CallerAuthenticator;
+import io.unibus.node.http.routes.ApiRoutes;
+import io.unibus.node.http.routes.HttpMetrics;
+import io.unibus.node.http.routes.OperatorRoutes;
+import io.unibus.node.http.routes.ReadinessCheck;
+import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.Store;
 import java.nio.file.Files;
@@ -28,15 +34,15 @@ import java.util.Optional;
 import org.slf4j.event.Level;
 
 /** Assembles the HTTP interface over a given store, as the node does. */
-final class ServerParts {
-    final NodeBus bus;
-    final HttpMetrics metrics;
-    final ApiRoutes routes;
-    final DenialCounter denials;
+public final class ServerParts {
+    public final NodeBus bus;
+    public final HttpMetrics metrics;
+    public final ApiRoutes routes;
+    public final DenialCounter denials;
     private final NodeConfig config;
 
     /** @param dataDir the data directory of the bus, if a test starts it */
-    ServerParts(Store store, Path dataDir) {
+    public ServerParts(Store store, Path dataDir) {
         this(store, dataDir, new HostPort("127.0.0.1", 0));
     }
 
@@ -44,7 +50,7 @@ final class ServerParts {
         this(store, dataDir, http, List.of(), BusAuth.OFF);
     }
 
-    ServerParts(Store store, Path dataDir, HostPort http, List<String> names, BusAuth busAuth) {
+    public ServerParts(Store store, Path dataDir, HostPort http, List<String> names, BusAuth busAuth) {
         this.config = new NodeConfig(
                 dataDir,
                 "node-1",
@@ -96,7 +102,7 @@ final class ServerParts {
                 new OperatorRoutes(config, info, bus, tls, Optional.empty(), readiness, metrics, denials, store));
     }
 
-    HttpServer server(HttpLimits limits) {
+    public HttpServer server(HttpLimits limits) {
         return server(limits, Duration.ofDays(1));
     }
 

@@ -1,0 +1,65 @@
+package io.unibus.node.http.auth;
+
+import io.unibus.node.host.ExitCode;
+import io.unibus.node.host.FatalException;
+import java.io.IOException;
+import java.nio.MappedByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+
+/**
+ * Keeps the latest creation time of all verified signatures in a file, which survives a crash of the process. After a
+ * restart the nonces are lost, so signatures that are not newer than the watermark are refused. The file has eight
+ * bytes, big endian: seconds since 1970. Thread-safe.
+ */
+final class SignatureWatermark {
+    private final MappedByteBuffer file;
+    private final Instant previous;
+    private volatile long latest;
+
+    private SignatureWatermark(MappedByteBuffer file) {
+        this.file = file;
+        this.latest = file.getLong(0);
+        this.previous = Instant.ofEpochSecond(latest);
+    }
+
+    /**
+     * Opens or creates the file.
+     *
+     * @throws FatalException when it cannot be written
+     */
+    static SignatureWatermark open(Path path) {
+        try (FileChannel channel =
+                FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            return new SignatureWatermark(channel.map(FileChannel.MapMode.READ_WRITE, 0, Long.BYTES));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "cannot store the time of the latest signature in " + path + " (" + e.getMessage()
+                            + "): make it writable, or delete it while no node runs",
+                    e);
+        }
+    }
+
+    /** Returns the watermark of the previous process; the beginning of 1970 if there was none. */
+    Instant previous() {
+        return previous;
+    }
+
+    /** Raises the watermark to the creation time of a verified signature. Called before the request is answered. */
+    void record(Instant signed) {
+        long seconds = signed.getEpochSecond();
+        if (seconds > latest) {
+            raise(seconds);
+        }
+    }
+
+    private synchronized void raise(long seconds) {
+        if (seconds > latest) {
+            file.putLong(0, seconds);
+            latest = seconds;
+        }
+    }
+}

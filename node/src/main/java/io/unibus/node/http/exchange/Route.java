@@ -1,0 +1,49 @@
+package io.unibus.node.http.exchange;
+
+import io.unibus.node.control.AdmittedCaller;
+
+/**
+ * A route of the HTTP interface.
+ *
+ * @param template a path with {@code {room}}, {@code {endpoint}} and {@code {node}}
+ * @param access who may call the route; the control plane decides what a user may see
+ */
+public record Route(String method, String template, Access access, Execution execution, Handler handler) {
+    public Route(String method, String template, Access access, Handler handler) {
+        this(method, template, access, Execution.WORKER, handler);
+    }
+
+    /** The thread that runs a handler. On an I/O thread it is not within the limit on requests. */
+    public enum Execution {
+        /** A worker thread, which may block. */
+        WORKER,
+        /**
+         * The I/O thread if the store can answer without blocking, otherwise a worker thread, from the start. For
+         * handlers that only read, and whose answers are small.
+         */
+        IO_IF_READY,
+        /** The I/O thread, so that it answers while all workers are busy. For handlers that never block. */
+        IO
+    }
+
+    public enum Access {
+        ANYONE,
+        USER,
+        LOOPBACK_OR_ADMIN
+    }
+
+    public interface Handler {
+        HttpAnswer answer(RouteRequest request);
+    }
+
+    public interface UserHandler {
+        HttpAnswer answer(AdmittedCaller caller, RouteRequest request);
+    }
+
+    /** Returns the route in the form of the golden file and the startup log. */
+    @Override
+    public String toString() {
+        return method + " " + template + " "
+                + access.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
+    }
+}

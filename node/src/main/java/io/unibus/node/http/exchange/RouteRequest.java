@@ -1,0 +1,152 @@
+package io.unibus.node.http.exchange;
+
+import io.undertow.server.HttpServerExchange;
+import io.unibus.protocol.ApiLevel;
+import io.unibus.protocol.ContentDigest;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Epoch;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.RemoveMemberRequest;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.SignedRequest;
+import java.net.InetSocketAddress;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** A request with its path parameters, query and complete body. Values are validated when they are read. */
+public final class RouteRequest {
+    private static final List<String> PROXY_FIELDS = List.of("Forwarded", "X-Forwarded-For", "Via");
+
+    private final HttpServerExchange exchange;
+    private final Map<String, String> pathParameters;
+    private final byte[] body;
+
+    public RouteRequest(HttpServerExchange exchange, Map<String, String> pathParameters, byte[] body) {
+        this.exchange = exchange;
+        this.pathParameters = pathParameters;
+        this.body = body;
+    }
+
+    public RoomId room() {
+        return new RoomId(pathParameter("room"));
+    }
+
+    public Endpoint endpoint() {
+        return Endpoint.parse(pathParameter("endpoint"));
+    }
+
+    /** Returns the name of a node, which need not be a valid one. */
+    public String node() {
+        return pathParameter("node");
+    }
+
+    public Optional<Epoch> epoch() {
+        return query("epoch").map(Epoch::parse);
+    }
+
+    /** Returns the parameter {@code from}, the number of the first link to return; 1 if it is missing. */
+    public long from() {
+        return number("from", 1, 1, Long.MAX_VALUE, "from is the number of a link, 1 or more");
+    }
+
+    /** Returns the parameter {@code after}, the sequence of a history after which to read; 0 if it is missing. */
+    public long after() {
+        return number("after", 0, 0, Long.MAX_VALUE - 1, "after is the sequence of a message, 0 or more");
+    }
+
+    /** Returns the parameter {@code limit}, the most entries to return; {@code most} if it is missing. */
+    public int limit(int most) {
+        return (int) number("limit", most, 1, most, "limit is a number of entries, 1 to " + most);
+    }
+
+    private long number(String name, long otherwise, long least, long most, String form) {
+        Optional<String> text = query(name);
+        try {
+            long number = text.map(Long::parseLong).orElse(otherwise);
+            if (number >= least && number <= most) {
+                return number;
+            }
+        } catch (NumberFormatException e) {
+            // refused below
+        }
+        throw new MalformedException(name, form);
+    }
+
+    /** Returns the body of a request to remove a member, which is optional. */
+    public RemoveMemberRequest removeMember() {
+        return body.length == 0 ? RemoveMemberRequest.WITHOUT_LINK : RemoveMemberRequest.fromJson(json());
+    }
+
+    public JsonObject json() {
+        return JsonObject.parse(body);
+    }
+
+    public ApiLevel level() {
+        return ApiLevelHeader.ofAnswer(exchange);
+    }
+
+    public Optional<String> query(String name) {
+        Deque<String> values = exchange.getQueryParameters().get(name);
+        return values == null ? Optional.empty() : Optional.of(values.getFirst());
+    }
+
+    public Optional<String> header(String name) {
+        @Nullable String value = exchange.getRequestHeaders().getFirst(name);
+        return Optional.ofNullable(value);
+    }
+
+    /** Returns the number of header fields with this name. */
+    public int headerCount(String name) {
+        return exchange.getRequestHeaders().count(name);
+    }
+
+    public byte[] body() {
+        return body;
+    }
+
+    /**
+     * Returns whether the request comes from this host and not through a proxy: from a loopback address, for a loopback
+     * {@code Host}, and without a field that proxies add.
+     */
+    public boolean isFromLoopback() {
+        @Nullable InetSocketAddress source = exchange.getSourceAddress();
+        return source != null
+                && source.getAddress().isLoopbackAddress()
+                && OwnAuthorities.isLoopback(host())
+                && PROXY_FIELDS.stream().allMatch(field -> headerCount(field) == 0);
+    }
+
+    /** Returns the address of the client, without the port. */
+    public String source() {
+        @Nullable InetSocketAddress source = exchange.getSourceAddress();
+        return source == null ? "" : source.getAddress().getHostAddress();
+    }
+
+    /** Returns the local address that received the request. */
+    public InetSocketAddress destination() {
+        return exchange.getDestinationAddress();
+    }
+
+    /** Returns the parts of the request that a signature covers, unchanged. */
+    public SignedRequest signedParts() {
+        return SignedRequest.of(
+                exchange.getRequestMethod().toString(),
+                exchange.getRequestScheme(),
+                host(),
+                exchange.getRequestURI(),
+                exchange.getQueryString(),
+                body.length == 0 ? Optional.empty() : header(ContentDigest.FIELD));
+    }
+
+    private String host() {
+        return header("Host").orElse("");
+    }
+
+    private String pathParameter(String name) {
+        return Optional.ofNullable(pathParameters.get(name)).orElseThrow();
+    }
+}

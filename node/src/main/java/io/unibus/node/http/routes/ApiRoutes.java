@@ -1,0 +1,272 @@
+package io.unibus.node.http.routes;
+
+import io.unibus.node.cluster.NodeDirectory;
+import io.unibus.node.control.AdmittedCaller;
+import io.unibus.node.control.ControlPlane;
+import io.unibus.node.http.auth.CallerAuthenticator;
+import io.unibus.node.http.exchange.HttpAnswer;
+import io.unibus.node.http.exchange.Problem;
+import io.unibus.node.http.exchange.ProblemException;
+import io.unibus.node.http.exchange.ProblemMapper;
+import io.unibus.node.http.exchange.Route;
+import io.unibus.node.http.exchange.RouteRequest;
+import io.unibus.protocol.AddUserRequest;
+import io.unibus.protocol.CreateRoomRequest;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.InviteRequest;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.Member;
+import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.RekeyRequest;
+import io.unibus.protocol.RenameUserRequest;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomKey;
+import io.unibus.protocol.RoomLinks;
+import io.unibus.protocol.User;
+import io.unibus.store.Outcome;
+import io.unibus.store.RoomState;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import javax.inject.Inject;
+
+/** The route table: the paths that this node answers, who may call them, and their handlers. */
+public final class ApiRoutes {
+    private final ControlPlane control;
+    private final HistoryRoute histories;
+    private final ListAnswers lists = new ListAnswers();
+    private final CallerAuthenticator callers;
+    private final NodeDirectory nodes;
+    private final OperatorRoutes operations;
+
+    @Inject
+    public ApiRoutes(
+            ControlPlane control, CallerAuthenticator callers, NodeDirectory nodes, OperatorRoutes operations) {
+        this.nodes = nodes;
+        this.control = control;
+        this.histories = new HistoryRoute(control);
+        this.callers = callers;
+        this.operations = operations;
+    }
+
+    public List<Route> table() {
+        return List.of(
+                user(
+                        "POST",
+                        "/rooms",
+                        (caller, request) -> created(
+                                control.createRoom(caller, CreateRoomRequest.fromJson(request.json())),
+                                Room::writeFields,
+                                room -> "/rooms/" + room.roomId())),
+                user("GET", "/rooms", this::rooms),
+                record(
+                        "/rooms/{room}",
+                        (caller, request) -> answerWith(200, control.room(caller, request.room()), Room::writeFields)),
+                user(
+                        "DELETE",
+                        "/rooms/{room}",
+                        (caller, request) ->
+                                answer(control.deleteRoom(caller, request.room()), room -> HttpAnswer.noContent())),
+                user("GET", "/rooms/{room}/members", this::members),
+                user(
+                        "POST",
+                        "/rooms/{room}/members",
+                        (caller, request) -> created(
+                                control.invite(caller, request.room(), InviteRequest.fromJson(request.json())),
+                                Member::writeFields,
+                                member -> "/rooms/" + request.room() + "/members/" + member.endpoint())),
+                user(
+                        "DELETE",
+                        "/rooms/{room}/members/{endpoint}",
+                        (caller, request) -> answer(
+                                control.removeMember(
+                                        caller, request.room(), request.endpoint(), request.removeMember()),
+                                room -> HttpAnswer.noContent())),
+                user(
+                        "POST",
+                        "/rooms/{room}/rekey",
+                        (caller, request) -> answerWith(
+                                200,
+                                control.rekey(caller, request.room(), RekeyRequest.fromJson(request.json())),
+                                Room::writeFields)),
+                user(
+                        "GET",
+                        "/rooms/{room}/links",
+                        (caller, request) -> answerWith(
+                                200, control.links(caller, request.room(), request.from()), RoomLinks::writeFields)),
+                user("GET", "/rooms/{room}/history", histories::answer),
+                user(
+                        "GET",
+                        "/rooms/{room}/keys/{endpoint}",
+                        (caller, request) -> answerWith(
+                                200,
+                                control.key(caller, request.room(), request.endpoint(), request.epoch()),
+                                RoomKey::writeFields)),
+                user("GET", "/members/{endpoint}/rooms", this::roomsOf),
+                user("GET", "/nodes", (caller, request) -> HttpAnswer.json(200, nodes.nodes()::writeFields)),
+                user(
+                        "DELETE",
+                        "/nodes/{node}",
+                        (caller, request) -> answer(
+                                control.removeNode(caller, request.node(), nodes::remove),
+                                name -> HttpAnswer.noContent())),
+                user("GET", "/users", this::users),
+                record(
+                        "/users/{endpoint}",
+                        (caller, request) ->
+                                answerWith(200, control.user(caller, request.endpoint()), User::writeFields)),
+                user(
+                        "POST",
+                        "/users",
+                        (caller, request) -> created(
+                                control.addUser(caller, AddUserRequest.fromJson(request.json())),
+                                User::writeFields,
+                                added -> "/users/" + added.endpoint())),
+                user(
+                        "POST",
+                        "/users/{endpoint}/rename",
+                        (caller, request) -> answerWith(
+                                200,
+                                control.renameUser(
+                                        caller, request.endpoint(), RenameUserRequest.fromJson(request.json())),
+                                User::writeFields)),
+                user(
+                        "POST",
+                        "/users/{endpoint}/revoke",
+                        (caller, request) ->
+                                answerWith(200, control.revokeUser(caller, request.endpoint()), User::writeFields)),
+                new Route("GET", "/livez", Route.Access.ANYONE, Route.Execution.IO, operations::livez),
+                new Route("GET", "/readyz", Route.Access.ANYONE, operations::readyz),
+                new Route("GET", "/openapi.yaml", Route.Access.ANYONE, operations::openApi),
+                loopbackOrAdmin("/status", operations::status),
+                new Route("GET", "/metrics", Route.Access.LOOPBACK_OR_ADMIN, request -> {
+                    if (!operations.showsMetricsToken(request)) {
+                        requireLoopbackOrAdminWithoutToken(request);
+                    }
+                    return operations.metrics(request);
+                }),
+                loopbackOrAdmin("/", operations::console));
+    }
+
+    private HttpAnswer rooms(AdmittedCaller caller, RouteRequest request) {
+        return list(
+                request,
+                new ListSource<RoomId, Room>(
+                        "/rooms",
+                        RoomId::new,
+                        Room::roomId,
+                        Room::writeFields,
+                        ListAnswers.MOST_ENTRIES,
+                        page -> control.rooms(caller, page)));
+    }
+
+    /** Answers with the members of a room. The whole list is one batch, and so of one revision of the room. */
+    private HttpAnswer members(AdmittedCaller caller, RouteRequest request) {
+        RoomId room = request.room();
+        return list(
+                request,
+                new ListSource<Endpoint, Member>(
+                        "/rooms/" + room + "/members",
+                        Endpoint::parse,
+                        Member::endpoint,
+                        Member::writeFields,
+                        RoomState.MAX_MEMBERS,
+                        page -> control.members(caller, room, page)));
+    }
+
+    private HttpAnswer roomsOf(AdmittedCaller caller, RouteRequest request) {
+        Endpoint member = request.endpoint();
+        return list(
+                request,
+                new ListSource<RoomId, MemberRoom>(
+                        "/members/" + member + "/rooms",
+                        RoomId::new,
+                        MemberRoom::roomId,
+                        MemberRoom::writeFields,
+                        ListAnswers.MOST_ENTRIES,
+                        page -> control.roomsOf(caller, member, page)));
+    }
+
+    private HttpAnswer users(AdmittedCaller caller, RouteRequest request) {
+        return list(
+                request,
+                new ListSource<Endpoint, User>(
+                        "/users",
+                        Endpoint::parse,
+                        User::endpoint,
+                        User::writeFields,
+                        ListAnswers.MOST_ENTRIES,
+                        page -> control.users(caller, page)));
+    }
+
+    private HttpAnswer list(RouteRequest request, ListSource<?, ?> list) {
+        return answer(lists.answer(request, list), Function.identity());
+    }
+
+    /** Refuses like {@code requireLoopbackOrAdmin}, but names the token too when a signature is missing: scrapers cannot sign. */
+    private void requireLoopbackOrAdminWithoutToken(RouteRequest request) {
+        try {
+            callers.requireLoopbackOrAdmin(request);
+        } catch (ProblemException e) {
+            Problem problem = e.problem();
+            if (problem.status() != 401) {
+                throw e;
+            }
+            throw new ProblemException(Problem.of(
+                    401,
+                    problem.code(),
+                    problem.detail()
+                            + " Or send the token from the file of --metrics-token, as Authorization: Bearer TOKEN."));
+        }
+    }
+
+    private Route user(String method, String template, Route.UserHandler handler) {
+        return user(method, template, Route.Execution.WORKER, handler);
+    }
+
+    /** Returns a route that answers with a single record. */
+    private Route record(String template, Route.UserHandler handler) {
+        return user("GET", template, Route.Execution.IO_IF_READY, handler);
+    }
+
+    private Route user(String method, String template, Route.Execution execution, Route.UserHandler handler) {
+        return new Route(
+                method,
+                template,
+                Route.Access.USER,
+                execution,
+                request -> handler.answer(callers.identify(request), request));
+    }
+
+    private Route loopbackOrAdmin(String template, Route.Handler handler) {
+        return new Route("GET", template, Route.Access.LOOPBACK_OR_ADMIN, request -> {
+            callers.requireLoopbackOrAdmin(request);
+            return handler.answer(request);
+        });
+    }
+
+    private static <T> HttpAnswer answerWith(int status, Outcome<T> outcome, BiConsumer<T, JsonWriter> fields) {
+        return answer(outcome, value -> HttpAnswer.json(status, json -> fields.accept(value, json)));
+    }
+
+    /**
+     * Returns a 201 answer, or the problem of a refusal.
+     *
+     * @param path returns the path of the created object
+     */
+    private static <T> HttpAnswer created(
+            Outcome<T> outcome, BiConsumer<T, JsonWriter> fields, Function<T, String> path) {
+        return answer(
+                outcome,
+                value -> HttpAnswer.json(201, json -> fields.accept(value, json))
+                        .withHeader("Location", path.apply(value)));
+    }
+
+    private static <T> HttpAnswer answer(Outcome<T> outcome, Function<T, HttpAnswer> success) {
+        if (outcome instanceof Outcome.Refused<T> refused) {
+            return ProblemMapper.of(refused.rejection()).answer();
+        }
+        return success.apply(((Outcome.Done<T>) outcome).value());
+    }
+}

@@ -1,0 +1,47 @@
+package io.unibus.node.http.routes;
+
+import io.unibus.node.control.AdmittedCaller;
+import io.unibus.node.control.ControlPlane;
+import io.unibus.node.history.HistoryPage;
+import io.unibus.node.history.RoomHistories;
+import io.unibus.node.http.exchange.HttpAnswer;
+import io.unibus.node.http.exchange.Problem;
+import io.unibus.node.http.exchange.ProblemMapper;
+import io.unibus.node.http.exchange.RouteRequest;
+import io.unibus.store.Outcome;
+import java.util.concurrent.Semaphore;
+
+/**
+ * Answers requests for pages of histories. A page can have several MiB, which stay in memory until the client has read
+ * them, so only a few are answered at a time. Thread-safe.
+ */
+final class HistoryRoute {
+    private static final int MOST_AT_ONCE = 8;
+
+    private static final Problem BUSY =
+            Problem.of(503, "busy", "This node is reading as many histories as it can at a time; try again.");
+
+    private final ControlPlane control;
+    private final Semaphore permits = new Semaphore(MOST_AT_ONCE);
+
+    HistoryRoute(ControlPlane control) {
+        this.control = control;
+    }
+
+    HttpAnswer answer(AdmittedCaller caller, RouteRequest request) {
+        if (!permits.tryAcquire()) {
+            return BUSY.answer();
+        }
+        try {
+            Outcome<HistoryPage> outcome =
+                    control.history(caller, request.room(), request.after(), request.limit(RoomHistories.MOST_RECORDS));
+            if (outcome instanceof Outcome.Done<HistoryPage> done) {
+                return HistoryFormat.of(request).answer(done.value());
+            }
+            return ProblemMapper.of(((Outcome.Refused<HistoryPage>) outcome).rejection())
+                    .answer();
+        } finally {
+            permits.release();
+        }
+    }
+}
