@@ -1,6 +1,9 @@
 package io.unibus.node.cli;
 
 import io.unibus.node.NodeLogging;
+import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.terminal.InterruptibleWork;
+import io.unibus.node.cli.terminal.TerminalProbe;
 import io.unibus.node.demo.DemoScript;
 import io.unibus.node.host.ExitCode;
 import java.time.Duration;

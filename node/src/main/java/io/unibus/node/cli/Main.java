@@ -1,6 +1,8 @@
 package io.unibus.node.cli;
 
 import io.unibus.node.NodeLogging;
+import io.unibus.node.cli.options.PathEncoding;
+import io.unibus.node.cli.terminal.StandardOutput;
 import io.unibus.node.host.ExitCode;
 import io.unibus.protocol.JavaCrypto;
 

@@ -1,6 +1,8 @@
 package io.unibus.node.cli;
 
 import io.unibus.embeddednats.NatsBinary;
+import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.options.JsonOption;
 import io.unibus.node.host.Version;
 import io.unibus.protocol.JsonWriter;
 import picocli.CommandLine;

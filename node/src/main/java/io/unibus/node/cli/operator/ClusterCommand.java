@@ -1,0 +1,71 @@
+package io.unibus.node.cli.operator;
+
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.options.JsonOption;
+import io.unibus.node.cli.options.PeerCommand;
+import io.unibus.node.cli.terminal.ConfirmationPrompt;
+import io.unibus.protocol.JsonObject;
+import java.time.Duration;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus cluster}: changes which nodes a cluster has. */
+@Command(
+        name = "cluster",
+        description = "Change the nodes of a cluster. A new node joins by itself when it is started.",
+        subcommands = ClusterCommand.Remove.class,
+        footer = {"", "Example:", "  unibus cluster remove --identity admin.seed node3"})
+public final class ClusterCommand extends BaseCommand {
+    @Command(
+            name = "remove",
+            description = {
+                "Remove a node whose host or disk is gone for good. For admins.",
+                "",
+                "Its copies of the records are replaced as soon as there is a node that has none yet: start a new"
+                        + " node under a new name, before or after. A running node is not removed.",
+                "",
+                "Waits for up to 5 minutes until the running nodes have these copies, and exits with 69 if they do"
+                        + " not. Then it says whether the cluster survives the loss of another node."
+            },
+            footer = {"", "Example:", "  unibus cluster remove --identity admin.seed node3"})
+    static final class Remove extends PeerCommand {
+        private static final Duration TAKEOVER_LIMIT = Duration.ofMinutes(5);
+
+        @Parameters(paramLabel = "NAME", description = "The node's name, as `unibus status` shows it.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
+        private String name;
+
+        @Mixin
+        private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
+
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Override
+        protected void run(Identity identity, ControlPlaneClient client) {
+            if (!name.matches("(id:)?[A-Za-z0-9_-]+")) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "a node's name has letters, digits, - and _; `unibus status` shows them");
+            }
+            confirmation.require(
+                    spec.commandLine().getErr(),
+                    "Remove node " + name + " from the cluster for good? The others take over its replicas, and"
+                            + " the data on its disk is not used any more.");
+            client.request("DELETE", "/nodes/" + name, new byte[0]);
+            json.print(
+                    out(),
+                    fields -> fields.field("removed", name),
+                    () -> out().println("removed node " + name + " from the cluster; waiting for the others to take"
+                            + " over its replicas"));
+            out().flush();
+            JsonObject cluster = new ReplicaTakeover(name, statusClient(identity)::status).await(TAKEOVER_LIMIT);
+            if (!json.isSet()) {
+                StatusCommand.printSummary(cluster, out());
+            }
+        }
+    }
+}

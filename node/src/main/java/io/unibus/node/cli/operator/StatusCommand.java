@@ -1,0 +1,233 @@
+package io.unibus.node.cli.operator;
+
+import io.unibus.client.Identity;
+import io.unibus.client.StatusClient;
+import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.options.NodeAddress;
+import io.unibus.node.cli.options.NodeChoice;
+import io.unibus.node.cli.terminal.PrintableText;
+import io.unibus.node.cli.terminal.TableWidth;
+import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.node.host.ExitCode;
+import io.unibus.node.host.FatalException;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.MalformedException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code unibus status}: prints the state of a node and of its cluster. */
+@Command(
+        name = "status",
+        description =
+                "Show the state of a node and, in a cluster, of all its nodes and buckets: leaders, replicas and how"
+                        + " far they are behind, and how many more nodes may fail. Exit code 69 when the node is not ready.",
+        footer = {
+            "",
+            "Examples:",
+            "  unibus status",
+            "  unibus status --data-dir /var/lib/unibus --json",
+            "  unibus status --denials",
+            "  unibus status --url https://10.0.0.2:8420 --ca ca.pem --identity admin.seed"
+        })
+public final class StatusCommand extends BaseCommand implements Callable<Integer> {
+    @Mixin
+    private final NodeChoice choice = new NodeChoice();
+
+    @Option(
+            names = "--identity",
+            paramLabel = "FILE",
+            description = "Seed file of an admin; needed to ask a node on another host.")
+    private @Nullable Path identity;
+
+    @Option(
+            names = "--denials",
+            description = "Also show which callers the node has refused since its start, or with bus-auth soft"
+                    + " would have refused, and why.")
+    private boolean denials;
+
+    @Mixin
+    private final TableWidth width = new TableWidth();
+
+    @Option(names = "--json", description = "Print the node's answer unchanged.")
+    private boolean json;
+
+    @Override
+    public Integer call() {
+        NodeAddress asked = choice.addressPreferringUrl(); // scripts for version 0.0 may give both
+        byte[] answer = new StatusClient(
+                        asked.url(), Optional.ofNullable(identity).map(Identity::load), asked.trust())
+                .status();
+        JsonObject status = parse(asked.publicUrl(), answer);
+        if (json) {
+            out().println(new String(answer, StandardCharsets.UTF_8));
+        } else {
+            printNode(asked.publicUrl(), status);
+            status.object("cluster").ifPresent(this::printCluster);
+            if (denials) {
+                printDenials(status);
+            }
+        }
+        return (status.requiredBoolean("ready") ? ExitCode.OK : ExitCode.UNAVAILABLE).code();
+    }
+
+    private static JsonObject parse(URI asked, byte[] answer) {
+        try {
+            return JsonObject.parseAnswer(answer);
+        } catch (MalformedException e) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED, asked + " does not answer like a unibus node: is the address right?", e);
+        }
+    }
+
+    /** Prints a line with text of the node. */
+    private void printLine(String line) {
+        out().println(PrintableText.of(line));
+    }
+
+    private void printNode(URI asked, JsonObject status) {
+        JsonObject node = status.object("node").orElseThrow();
+        JsonObject store = status.object("store").orElseThrow();
+        TextTable table = new TextTable("NODE", "READY", "VERSION", "STORE", "REPLICAS", "STARTED");
+        table.row(
+                node.requiredString("name"),
+                status.requiredBoolean("ready") ? "yes" : "no",
+                node.requiredString("version"),
+                store.requiredString("kind"),
+                store.requiredLong("replicas"),
+                width.time(node.requiredInstant("started_at")));
+        width.print(table, out());
+        printLocation(asked, status);
+        status.object("tls").ifPresent(this::printCertificate);
+        status.stringMap("checks").forEach((name, result) -> {
+            if (!result.equals("ok")) {
+                printLine("not ok: " + name + ": " + result);
+            }
+        });
+    }
+
+    /** Prints addresses, data directory and number of records. Nodes of unibus 0.0 do not report the last two. */
+    private void printLocation(URI asked, JsonObject status) {
+        JsonObject nats = status.object("nats").orElseThrow();
+        printLine("HTTP " + asked + ", bus " + nats.requiredString("address") + ", bus-auth "
+                + status.requiredString("bus_auth"));
+        status.object("node")
+                .flatMap(node -> node.string("data_dir"))
+                .ifPresent(directory -> printLine("Data directory " + directory));
+        status.object("store")
+                .flatMap(store -> store.object("records"))
+                .ifPresent(records ->
+                        out().println("Records: " + counted(records, "user") + ", " + counted(records, "room")));
+    }
+
+    private static String counted(JsonObject records, String thing) {
+        long count = records.requiredLong(thing + "s");
+        return count + " " + thing + (count == 1 ? "" : "s");
+    }
+
+    private void printCertificate(JsonObject tls) {
+        printLine("TLS " + tls.requiredString("mode") + ", certificate until "
+                + tls.requiredInstant("certificate_expires_at"));
+        tls.strings("problems").forEach(problem -> printLine("not ok: tls: " + problem));
+    }
+
+    private void printCluster(JsonObject cluster) {
+        out().println();
+        printSummary(cluster, out());
+        out().println();
+        TextTable nodes = new TextTable("NODE", "SEEN", "VERSION", "BUS-AUTH", "HTTP", "STARTED");
+        for (JsonObject node : cluster.objects("nodes")) {
+            nodes.row(
+                    node.requiredString("name"),
+                    node.requiredBoolean("alive") ? "now" : "not now",
+                    node.string("version").orElse("-"),
+                    node.string("bus_auth").orElse("-"),
+                    node.string("http").orElse("-"),
+                    node.string("started_at")
+                            .map(Instant::parse)
+                            .map(width::time)
+                            .orElse("-"));
+        }
+        width.print(nodes, out());
+        out().println();
+        TextTable buckets = new TextTable("BUCKET", "LEADER", "QUORUM", "REPLICAS");
+        for (JsonObject bucket : cluster.objects("buckets")) {
+            buckets.row(
+                    bucket.requiredString("name"),
+                    bucket.string("leader").orElse("none"),
+                    bucket.requiredBoolean("quorum") ? "yes" : "NO",
+                    replicas(bucket.objects("replicas")));
+        }
+        buckets.print(out()); // a shortened list of replicas could hide one that is offline
+    }
+
+    /** Prints how many more nodes may fail, the problems of the cluster, and what waits for an upgrade. */
+    static void printSummary(JsonObject cluster, PrintWriter out) {
+        out.println(PrintableText.of("Cluster " + cluster.requiredString("name") + ": " + tolerance(cluster)));
+        cluster.strings("problems").forEach(problem -> out.println(PrintableText.of("  " + problem)));
+        cluster.object("record_level")
+                .filter(level -> !level.strings("waiting").isEmpty())
+                .ifPresent(level -> out.println(PrintableText.of("  " + waiting(level))));
+    }
+
+    private static String waiting(JsonObject level) {
+        List<String> behind = level.strings("behind");
+        String until = behind.isEmpty()
+                ? "until the cluster has a leader that knows all nodes"
+                : "until these nodes run a release with record level " + level.requiredLong("own") + ": "
+                        + String.join(", ", behind);
+        return String.join(", ", level.strings("waiting")) + ": not available " + until;
+    }
+
+    private void printDenials(JsonObject status) {
+        out().println();
+        List<JsonObject> all = status.objects("denials");
+        if (all.isEmpty()) {
+            printLine("No denials with bus-auth " + status.requiredString("bus_auth") + " since the node's start.");
+            return;
+        }
+        TextTable table = new TextTable("ENDPOINT", "DOOR", "REASON", "COUNT", "LAST");
+        for (JsonObject denial : all) {
+            table.row(
+                    denial.string("endpoint").map(width::id).orElse("-"),
+                    denial.requiredString("door"),
+                    denial.requiredString("reason"),
+                    denial.requiredLong("count"),
+                    width.time(denial.requiredInstant("last")));
+        }
+        width.print(table, out());
+    }
+
+    private static String tolerance(JsonObject cluster) {
+        if (!cluster.requiredBoolean("quorum")) {
+            return "NO QUORUM: every decision is denied until more nodes are back";
+        }
+        long more = cluster.requiredLong("failure_tolerance");
+        return more == 0
+                ? "works, and the loss of one more node stops it"
+                : "works, and survives the loss of " + more + (more == 1 ? " more node" : " more nodes");
+    }
+
+    private static String replicas(List<JsonObject> replicas) {
+        return replicas.stream().map(StatusCommand::replica).collect(Collectors.joining(", "));
+    }
+
+    private static String replica(JsonObject replica) {
+        String name = replica.requiredString("name");
+        if (replica.requiredBoolean("offline")) {
+            return name + " (offline)";
+        }
+        long lag = replica.requiredLong("lag");
+        return name + (replica.requiredBoolean("current") && lag == 0 ? "" : " (behind by " + lag + ")");
+    }
+}

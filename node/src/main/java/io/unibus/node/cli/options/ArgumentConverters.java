@@ -1,0 +1,137 @@
+package io.unibus.node.cli.options;
+
+import io.unibus.client.From;
+import io.unibus.node.config.ByteSize;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Handle;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.Subject;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** Converts arguments to values. A refused argument is reported with the message of the value's own type. */
+public final class ArgumentConverters {
+    private ArgumentConverters() {}
+
+    public static final class ToEndpoint implements ITypeConverter<Endpoint> {
+        @Override
+        public Endpoint convert(String text) {
+            return convertOrRefuse(() -> Endpoint.parse(text));
+        }
+    }
+
+    public static final class ToUser implements ITypeConverter<UserReference> {
+        @Override
+        public UserReference convert(String text) {
+            return convertOrRefuse(() -> UserReference.parse(text));
+        }
+    }
+
+    public static final class ToHandle implements ITypeConverter<Handle> {
+        @Override
+        public Handle convert(String text) {
+            return convertOrRefuse(() -> new Handle(text));
+        }
+    }
+
+    public static final class ToSubject implements ITypeConverter<Subject> {
+        @Override
+        public Subject convert(String text) {
+            return convertOrRefuse(() -> new Subject(text));
+        }
+    }
+
+    public static final class ToHistoryAge implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return parseAge(text, "an age like 45s, 30m, 1h or 7d");
+        }
+    }
+
+    public static final class ToStartPosition implements ITypeConverter<From> {
+        @Override
+        public From convert(String text) {
+            return switch (text) {
+                case "now" -> From.now();
+                case "saved" -> From.saved("listen");
+                case "all" -> From.beginning();
+                default -> From.ago(parseAge(text, "now, saved, all, or an age like 45s, 30m, 1h or 7d"));
+            };
+        }
+    }
+
+    public static final class ToByteSize implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return convertOrRefuse(() -> ByteSize.parse(text));
+        }
+    }
+
+    /** Refuses an empty name, as a script gives it for an unset variable: it would mean the working directory. */
+    public static final class ToDirectory implements ITypeConverter<Path> {
+        @Override
+        public Path convert(String text) {
+            if (text.isEmpty()) {
+                throw new TypeConversionException("it is empty: name a directory");
+            }
+            return Path.of(text);
+        }
+    }
+
+    static final class ToNodeUrl implements ITypeConverter<URI> {
+        @Override
+        public URI convert(String text) {
+            try {
+                URI url = new URI(text);
+                if (url.getHost() != null && ("http".equals(url.getScheme()) || "https".equals(url.getScheme()))) {
+                    return url;
+                }
+            } catch (URISyntaxException e) {
+                // refused below, like a URI of another kind
+            }
+            throw new TypeConversionException("a node's URL is like http://127.0.0.1:8420, not '" + text + "'");
+        }
+    }
+
+    public static final class ToNatsUrl implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            try {
+                URI url = new URI(text);
+                if (url.getHost() != null && isBusScheme(url.getScheme()) && url.getUserInfo() == null) {
+                    return text;
+                }
+            } catch (URISyntaxException e) {
+                // refused below, like a URI of another kind
+            }
+            throw new TypeConversionException("the URL of a bus is like nats://127.0.0.1:4222, "
+                    + (text.contains("@") ? "without a user" : "not '" + text + "'"));
+        }
+
+        private static boolean isBusScheme(@Nullable String scheme) {
+            return "nats".equals(scheme) || "tls".equals(scheme);
+        }
+    }
+
+    private static Duration parseAge(String text, String expected) {
+        try {
+            return HistoryPolicy.parseAge(text);
+        } catch (MalformedException e) {
+            throw new TypeConversionException("it must be " + expected + ", not '" + text + "'");
+        }
+    }
+
+    private static <T> T convertOrRefuse(java.util.function.Supplier<T> value) {
+        try {
+            return value.get();
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.unibus.node.cli.options;
+
+import io.unibus.node.host.DataDirectory;
+import io.unibus.node.tls.PinnedTrust;
+import io.unibus.node.tls.TrustedCa;
+import java.net.URI;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The address of a node that a command sends HTTP requests to.
+ *
+ * @param url where the requests go
+ * @param publicUrl the URL for other hosts, or the same as {@code url} if that is not known
+ * @param trust verifies the node's certificate; empty for the authorities that Java trusts
+ */
+public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust) {
+    /** @throws io.unibus.node.host.FatalException when the authority cannot be read */
+    static NodeAddress of(URI url, CaOption ca) {
+        return new NodeAddress(url, url, ca.file().map(TrustedCa::contextOf));
+    }
+
+    /** Returns the address of a node on this host, whose certificate is read from its data directory unless {@code --ca} is given. */
+    static NodeAddress of(DataDirectory.RunningNode node, CaOption ca) {
+        return new NodeAddress(
+                URI.create(node.admin().orElse(node.http())),
+                URI.create(node.http()),
+                ca.file().map(TrustedCa::contextOf).or(() -> ownTrust(node)));
+    }
+
+    /** Returns the trust in exactly the certificates of a node on this host; empty when the node has no TLS. */
+    static Optional<SSLContext> ownTrust(DataDirectory.RunningNode node) {
+        return node.certificates().isEmpty()
+                ? Optional.empty()
+                : Optional.of(PinnedTrust.contextOf(node.certificates()));
+    }
+}

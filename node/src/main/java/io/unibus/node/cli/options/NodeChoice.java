@@ -1,0 +1,108 @@
+package io.unibus.node.cli.options;
+
+import io.unibus.node.host.DataDirectory;
+import io.unibus.node.host.ExitCode;
+import io.unibus.node.host.FatalException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The options that choose the node for HTTP requests. If the named node does not run, no other takes its place. */
+public final class NodeChoice {
+    private static final Path DEFAULT_DIRECTORY = Path.of("unibus-data");
+    private static final URI DEFAULT_URL = URI.create("http://127.0.0.1:8420");
+
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private CommandSpec command;
+
+    @Option(
+            names = "--url",
+            paramLabel = "URL",
+            defaultValue = "${env:UNIBUS_URL}",
+            converter = ArgumentConverters.ToNodeUrl.class,
+            description = "The node to ask. Default: UNIBUS_URL, or the node that runs in --data-dir.")
+    private @Nullable URI url;
+
+    @Option(
+            names = "--data-dir",
+            converter = ArgumentConverters.ToDirectory.class,
+            paramLabel = "DIR",
+            defaultValue = "${env:UNIBUS_DATA_DIR}",
+            description = "Data directory of the node to ask, on this host. Default: UNIBUS_DATA_DIR, or ./unibus-data;"
+                    + " if that does not exist, the node at http://127.0.0.1:8420 is asked.")
+    private @Nullable Path dataDir;
+
+    @Mixin
+    private final CaOption ca = new CaOption();
+
+    @Mixin
+    private final SourceNote source = new SourceNote();
+
+    /**
+     * Returns the address of the chosen node, and prints it on a terminal.
+     *
+     * @throws FatalException when no node runs in the data directory, or the file of {@code --ca} cannot be read
+     */
+    NodeAddress address() {
+        if (isGiven("--url") && isGiven("--data-dir")) {
+            throw new CommandLine.ParameterException(
+                    command.commandLine(), "--url and --data-dir both name the node to ask: give one of them");
+        }
+        URI named = url;
+        if (named != null && !isGiven("--data-dir")) {
+            return announce(NodeAddress.of(named, ca), "");
+        }
+        Path directory = Optional.ofNullable(dataDir).orElse(DEFAULT_DIRECTORY);
+        Optional<DataDirectory.RunningNode> running = DataDirectory.findRunning(directory);
+        if (running.isPresent()) {
+            return announce(
+                    NodeAddress.of(running.get(), ca),
+                    ", the node in " + directory.toAbsolutePath().normalize() + " (store "
+                            + running.get().store() + ")");
+        }
+        if (dataDir == null && !Files.exists(directory)) {
+            return announce(NodeAddress.of(DEFAULT_URL, ca), "");
+        }
+        if (Files.exists(directory) && !Files.isExecutable(directory)) {
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "this user may not read " + directory + ", where the node's address and certificate are: name the"
+                            + " node with --url and, with TLS, its certificate with --ca (root gets that with `unibus ca`)");
+        }
+        Optional<Long> holder = DataDirectory.findHolder(directory);
+        if (holder.isPresent()) {
+            throw new FatalException(
+                    ExitCode.TRY_AGAIN,
+                    "no node is ready in " + directory.toAbsolutePath().normalize() + ", but process "
+                            + holder.get() + " uses it: a starting node, whose log says what it waits for, a"
+                            + " stopping node, or another command");
+        }
+        throw new FatalException(
+                ExitCode.UNAVAILABLE,
+                "no node runs in " + directory.toAbsolutePath().normalize() + ", or this user may not read that"
+                        + " directory: start the node, or name another with --data-dir or --url");
+    }
+
+    /** Returns the address like {@link #address}, but ignores {@code --data-dir} beside {@code --url}. */
+    public NodeAddress addressPreferringUrl() {
+        URI named = url;
+        return named != null && isGiven("--url") ? announce(NodeAddress.of(named, ca), "") : address();
+    }
+
+    private NodeAddress announce(NodeAddress address, String where) {
+        source.tell(command, "asking " + address.publicUrl() + where);
+        return address;
+    }
+
+    private boolean isGiven(String option) {
+        return command.commandLine().getParseResult().hasMatchedOption(option);
+    }
+}

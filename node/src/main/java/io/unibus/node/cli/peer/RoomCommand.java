@@ -1,0 +1,271 @@
+package io.unibus.node.cli.peer;
+
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.node.cli.options.ArgumentConverters;
+import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.terminal.ConfirmationPrompt;
+import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.Member;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.MemberName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus room}: manages rooms over HTTP, with the identity of a peer. */
+@Command(
+        name = "room",
+        description = "Create rooms, invite and remove members, and replace room keys, as the peer with the given"
+                + " identity.",
+        subcommands = {
+            RoomCommand.Create.class,
+            RoomCommand.ListMine.class,
+            RoomCommand.Show.class,
+            RoomCommand.Invite.class,
+            RoomCommand.Members.class,
+            RoomCommand.Remove.class,
+            RoomCommand.Rekey.class,
+            RoomCommand.Delete.class,
+            RoomVerifyCommand.class,
+            RoomAdoptCommand.class,
+            RoomRollbackCommand.class
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus room create --identity alice.seed team.chat",
+            "  unibus room invite --identity alice.seed team.chat U...",
+            "  unibus room rekey --identity alice.seed team.chat"
+        })
+public final class RoomCommand extends BaseCommand {
+    @Command(
+            name = "create",
+            description = "Create a room and become its owner. The room is encrypted, except with --unencrypted.",
+            footer = {
+                "",
+                "Examples:",
+                "  unibus room create --identity alice.seed --name Alice team.chat",
+                "  unibus room create --identity alice.seed --history 168h --history-bytes 64M team.log"
+            })
+    static final class Create extends RoomSubcommand {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "SUBJECT",
+                converter = ArgumentConverters.ToSubject.class,
+                description = "Subject of the room on the bus. Default: room.<room id>.")
+        private @Nullable Subject subject;
+
+        @Option(names = "--unencrypted", description = "Create the room without end-to-end encryption.")
+        private boolean unencrypted;
+
+        @Option(
+                names = "--history",
+                paramLabel = "AGE",
+                converter = ArgumentConverters.ToHistoryAge.class,
+                description = "How long to keep messages, such as 30m, 168h or 7d. Default: no history.")
+        private @Nullable Duration history;
+
+        @Option(
+                names = "--history-bytes",
+                paramLabel = "SIZE",
+                converter = ArgumentConverters.ToByteSize.class,
+                description = "With --history: maximum size, such as 64M; beyond it, the oldest messages are deleted."
+                        + " Default: ${DEFAULT-VALUE}.",
+                defaultValue = "64M")
+        private long historyBytes;
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description =
+                        "Your name, at most 32 characters. Other members see it beside your messages, signed by you.")
+        private @Nullable String name;
+
+        @Override
+        protected void run(Identity identity, ControlPlaneClient client) {
+            if (history == null && spec.commandLine().getParseResult().hasMatchedOption("--history-bytes")) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(),
+                        "--history-bytes limits a history, and this room has none: give --history too, such as 7d");
+            }
+            Optional<MemberName> memberName = Optional.ofNullable(name).map(MemberName::of);
+            Room created = withRooms(
+                    identity, client, rooms -> rooms.create(Optional.ofNullable(subject), policy(), memberName));
+            print(created);
+        }
+
+        private RoomPolicy policy() {
+            RoomPolicy plain = new RoomPolicy(!unencrypted);
+            return history == null ? plain : plain.withHistory(new HistoryPolicy(history, historyBytes));
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "List your rooms.",
+            footer = {"", "Example:", "  unibus room list --identity alice.seed"})
+    static final class ListMine extends RoomSubcommand {
+        @Option(names = "--all", description = "List all rooms; for admins.")
+        private boolean all;
+
+        @Override
+        protected void run(Identity identity, ControlPlaneClient client) {
+            if (all) {
+                printAll(client.rooms());
+                return;
+            }
+            List<MemberRoom> rooms = client.roomsOf(identity.endpoint());
+            json.print(out(), rooms, MemberRoom::writeFields, () -> {
+                TextTable table = new TextTable("ROOM", "SUBJECT", "EPOCH", "ENCRYPTED", "ROLE");
+                rooms.forEach(room -> table.row(
+                        width.id(room.roomId()),
+                        room.subject(),
+                        room.epoch(),
+                        yesNo(room.policy().encrypted()),
+                        room.role()));
+                width.print(table, out());
+            });
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = "Show a room.",
+            footer = {"", "Example:", "  unibus room show --identity alice.seed team.chat"})
+    static final class Show extends OneRoomCommand {
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            print(client.room(room));
+        }
+    }
+
+    @Command(
+            name = "invite",
+            description = "Add an endpoint to a room. In an encrypted room it also gets the current key, sealed to it.",
+            footer = {"", "Example:", "  unibus room invite --identity alice.seed team.chat U..."})
+    static final class Invite extends OneRoomCommand {
+        @Parameters(
+                index = "1",
+                paramLabel = "ENDPOINT",
+                converter = ArgumentConverters.ToEndpoint.class,
+                description = "Public key, U...")
+        @SuppressWarnings("NullAway.Init") // set by picocli
+        private Endpoint endpoint;
+
+        @Option(names = "--owner", description = "Invite the endpoint as an owner, who may invite, remove and rekey.")
+        private boolean owner;
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description = "Name of the new member, at most 32 characters. Other members see it, signed by you.")
+        private @Nullable String name;
+
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            MemberRole role = owner ? MemberRole.OWNER : MemberRole.MEMBER;
+            Optional<MemberName> memberName = Optional.ofNullable(name).map(MemberName::of);
+            Member invited = withRooms(identity, client, rooms -> rooms.invite(room, endpoint, role, memberName));
+            json.print(out(), invited::writeFields, () -> print(List.of(invited)));
+        }
+    }
+
+    @Command(
+            name = "members",
+            description = "List the members of a room.",
+            footer = {"", "Example:", "  unibus room members --identity alice.seed team.chat"})
+    static final class Members extends OneRoomCommand {
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            print(client.members(room));
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Remove a member, or leave; an encrypted room is rekeyed in the same step.",
+            footer = {"", "Example:", "  unibus room remove --identity alice.seed team.chat Bob"})
+    static final class Remove extends OneRoomCommand {
+        @Parameters(
+                index = "1",
+                paramLabel = "MEMBER",
+                description = "Public key, U..., or in an encrypted room the name that `unibus room verify` shows.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
+        private String member;
+
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            Endpoint endpoint = withRooms(identity, client, rooms -> {
+                Endpoint found = new MemberReference(member)
+                        .in(() -> rooms.verify(room)
+                                .map(chain -> chain.state().members().values())
+                                .orElse(List.of()));
+                rooms.remove(room, found);
+                return found;
+            });
+            json.print(
+                    out(),
+                    fields -> {
+                        fields.field("room_id", room.value());
+                        fields.field("removed", endpoint.nkey());
+                    },
+                    () -> out().println("removed " + endpoint + " from room " + room));
+        }
+    }
+
+    @Command(
+            name = "rekey",
+            description = "Give a room a new key, sealed to each member.",
+            footer = {"", "Example:", "  unibus room rekey --identity alice.seed team.chat"})
+    static final class Rekey extends OneRoomCommand {
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            Room rekeyed = withRooms(identity, client, rooms -> rooms.rekey(room));
+            print(rekeyed);
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Delete a room with its members, keys and history, for ever. For owners.",
+                "",
+                "Its subject can be used again, its id cannot."
+            },
+            footer = {"", "Example:", "  unibus room delete --identity alice.seed team.chat"})
+    static final class Delete extends OneRoomCommand {
+        @Mixin
+        private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
+
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            Room existing = client.room(room);
+            int members = client.members(room).size();
+            confirmation.require(
+                    spec.commandLine().getErr(),
+                    "Delete room " + room + " (" + existing.subject() + ", members: " + members + ") for ever?");
+            withRooms(identity, client, rooms -> {
+                rooms.delete(room);
+                return room;
+            });
+            json.print(
+                    out(),
+                    fields -> fields.field("deleted", room.value()),
+                    () -> out().println("deleted room " + existing.subject() + " (" + room + ")"));
+        }
+    }
+}

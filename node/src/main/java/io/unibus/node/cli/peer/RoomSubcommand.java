@@ -1,0 +1,56 @@
+package io.unibus.node.cli.peer;
+
+import io.unibus.node.cli.options.JsonOption;
+import io.unibus.node.cli.options.PeerCommand;
+import io.unibus.node.cli.terminal.TableWidth;
+import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.protocol.Member;
+import io.unibus.protocol.Room;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.function.Function;
+import picocli.CommandLine.Mixin;
+
+/** A subcommand of {@code unibus room} that prints rooms or members. */
+abstract class RoomSubcommand extends PeerCommand {
+    @Mixin
+    final JsonOption json = new JsonOption();
+
+    @Mixin
+    final TableWidth width = new TableWidth();
+
+    final void print(Room room) {
+        json.print(out(), room::writeFields, () -> width.printOne(table(List.of(room), Object::toString), out()));
+    }
+
+    final void printAll(List<Room> rooms) {
+        json.print(out(), rooms, Room::writeFields, () -> width.print(table(rooms, width::id), out()));
+    }
+
+    /** @param id formats endpoints and ids of rooms */
+    private static TextTable table(List<Room> rooms, Function<Object, String> id) {
+        TextTable table = new TextTable("ROOM", "SUBJECT", "EPOCH", "ENCRYPTED", "REKEY", "OWNER");
+        rooms.forEach(room -> table.row(
+                id.apply(room.roomId()),
+                room.subject(),
+                room.epoch(),
+                yesNo(room.policy().encrypted()),
+                room.rekeyRequired() ? "due" : "no",
+                id.apply(room.owner())));
+        return table;
+    }
+
+    final void print(List<Member> members) {
+        json.print(out(), members, Member::writeFields, () -> printTable(members, out()));
+    }
+
+    final void printTable(List<Member> members, PrintWriter to) {
+        TextTable table = new TextTable("ENDPOINT", "ROLE", "JOINED");
+        members.forEach(member -> table.row(width.id(member.endpoint()), member.role(), width.time(member.joinedAt())));
+        width.print(table, to);
+    }
+
+    static String yesNo(boolean value) {
+        return value ? "yes" : "no";
+    }
+}

@@ -1,0 +1,77 @@
+package io.unibus.node.cli.peer;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.ClientListener;
+import io.unibus.client.ProblemException;
+import io.unibus.client.RefusedFrame;
+import io.unibus.client.RoomInvitation;
+import io.unibus.node.cli.terminal.PrintableText;
+import io.unibus.node.host.ExitCode;
+import io.unibus.node.host.FatalException;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
+import java.io.PrintWriter;
+import java.util.function.BiConsumer;
+
+/** Prints the events of a client other than messages, such as refused frames, on standard error. */
+final class StderrNotices implements ClientListener {
+    private final PrintWriter err;
+    private volatile BiConsumer<RoomId, RuntimeException> onEnd = (room, reason) -> {};
+
+    StderrNotices(PrintWriter err) {
+        this.err = err;
+    }
+
+    /** Calls a handler when a room is no longer used, with the reason. */
+    void onEnd(BiConsumer<RoomId, RuntimeException> handler) {
+        onEnd = handler;
+    }
+
+    @Override
+    public void onRefused(RefusedFrame frame) {
+        tell("refused " + frame.reason() + ": " + frame.detail());
+    }
+
+    @Override
+    public void onMissing(RoomId room, Endpoint sender, long frames) {
+        tell(frames + " frames of " + sender + " are missing");
+    }
+
+    @Override
+    public void onRoomBroken(RoomId room, ClientException reason) {
+        if (reason instanceof ProblemException problem && problem.hasCode("link-does-not-match")) {
+            return; // a room without a chain: if it is that of the command, the command fails with this reason
+        }
+        tell(reason.getMessage());
+        onEnd.accept(room, reason);
+    }
+
+    @Override
+    public void onRoomLeft(RoomId room) {
+        String reason = "you are not a member of room " + room + " any more";
+        tell(reason);
+        onEnd.accept(room, new FatalException(ExitCode.UNEXPECTED, reason));
+    }
+
+    @Override
+    public void onHandlerFailed(RoomId room, Throwable failure) {
+        tell("a message was not shown: " + failure);
+    }
+
+    /** Prints nothing: an invitation also comes for the room that the command is joining. */
+    @Override
+    public void onInvitation(RoomInvitation invitation) {}
+
+    @Override
+    public void onDisconnected(String reason) {
+        tell("lost the connection to the bus, reconnecting");
+    }
+
+    @Override
+    public void onConnected(String server) {}
+
+    private void tell(String event) {
+        err.println("unibus: " + PrintableText.of(event));
+        err.flush();
+    }
+}

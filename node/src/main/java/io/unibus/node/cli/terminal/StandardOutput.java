@@ -1,0 +1,30 @@
+package io.unibus.node.cli.terminal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The standard output of this process, which may fail without an exception. */
+public final class StandardOutput {
+    private StandardOutput() {}
+
+    /** Returns whether standard output has failed, as on a full disk, and reports it on standard error if so. */
+    public static boolean isLost() {
+        boolean lost = System.out.checkError();
+        if (lost && !isPipe()) {
+            System.err.println(
+                    "unibus: cannot write to standard output, so the output is incomplete: check where it goes,"
+                            + " and whether there is space");
+        }
+        return lost;
+    }
+
+    /** Returns whether standard output is a pipe, which fails only when its reader has enough, as {@code head} does. */
+    private static boolean isPipe() {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString().startsWith("pipe:");
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}
