@@ -6,17 +6,30 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsid
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("thorough")
 class ArchitectureTest {
+    private static final Path SOURCES = Path.of("src/main/java");
+
     @SuppressWarnings("NullAway.Init")
     private static JavaClasses unibus;
 
@@ -34,6 +47,41 @@ class ArchitectureTest {
                 .beFreeOfCycles()
                 .because("each package must be understood without those that use it")
                 .check(unibus);
+    }
+
+    @Test
+    void classesOfTheNodeAreFreeOfCycles() {
+        slices().assignedFrom(new SourceFiles())
+                .should()
+                .beFreeOfCycles()
+                .because("each class must be understood without those that use it")
+                .check(unibus);
+    }
+
+    @Test
+    void packagesOfTheNodeAreSmall() throws IOException {
+        try (Stream<Path> files = Files.walk(SOURCES)) {
+            Map<Path, Long> sizes = files.filter(Files::isRegularFile).collect(groupingBy(Path::getParent, counting()));
+            assertThat(sizes)
+                    .isNotEmpty()
+                    .allSatisfy((directory, size) ->
+                            assertThat(size).as("files in %s", directory).isLessThanOrEqualTo(25));
+        }
+    }
+
+    /** Groups the classes of the node by their source file. Leaves out those that Dagger generates. */
+    private static final class SourceFiles implements SliceAssignment {
+        @Override
+        public SliceIdentifier getIdentifierOf(JavaClass type) {
+            String outermost = type.getName().replaceFirst("\\$.*", "");
+            boolean isWritten = Files.exists(SOURCES.resolve(outermost.replace('.', '/') + ".java"));
+            return isWritten ? SliceIdentifier.of(outermost) : SliceIdentifier.ignore();
+        }
+
+        @Override
+        public String getDescription() {
+            return "the source files of the node";
+        }
     }
 
     @Test
@@ -76,6 +124,16 @@ class ArchitectureTest {
         forbid("io.unibus.node.bus..", "io.unibus.node.http..", "io.unibus.node.cluster..")
                 .because("the bus serves its clients on a single node too, and without HTTP")
                 .check(unibus);
+        forbid("io.unibus.node.http.transport..", "io.unibus.node.http.auth..", "io.unibus.node.http.routes..")
+                .because("HTTP is served in the same way, whatever is served and to whom")
+                .check(unibus);
+        forbid(
+                        "io.unibus.node.cli.peer..",
+                        "io.unibus.node.cli.operator..",
+                        "io.unibus.store..",
+                        "io.unibus.node.bus..")
+                .because("a peer has only its identity and the client library")
+                .check(unibus);
         forbid("io.unibus.node.http..", "io.unibus.node.cli..")
                 .because("a node serves without a command line, as in the demo and in tests")
                 .check(unibus);
@@ -105,7 +163,7 @@ class ArchitectureTest {
     void onlyTheHttpPackageKnowsUndertow() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.unibus.node.http")
+                .resideOutsideOfPackage("io.unibus.node.http..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.undertow..", "org.xnio..")
@@ -117,7 +175,7 @@ class ArchitectureTest {
     void onlyTheCommandLineKnowsPicocli() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.unibus.node.cli")
+                .resideOutsideOfPackage("io.unibus.node.cli..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("picocli..")

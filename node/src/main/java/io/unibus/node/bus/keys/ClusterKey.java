@@ -121,7 +121,7 @@ public final class ClusterKey {
     }
 
     /** Derives a secret for the purpose {@code label}: HKDF (RFC 5869) without salt. */
-    public byte[] deriveBytes(String label, int length) {
+    byte[] deriveBytes(String label, int length) {
         HKDFBytesGenerator hkdf = new HKDFBytesGenerator(new SHA256Digest());
         hkdf.init(new HKDFParameters(key, NO_SALT, ("unibus " + label).getBytes(StandardCharsets.UTF_8)));
         byte[] secret = new byte[length];

@@ -6,6 +6,7 @@ import io.nats.client.NKey;
 import io.nats.client.support.JwtUtils;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
+import io.unibus.node.bus.keys.DerivedBytes;
 import io.unibus.protocol.NKeyText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,8 +22,8 @@ final class CalloutJwtIssuerTest {
     @Test
     void jwtEqualsThatOfJnats(@TempDir Path directory) throws GeneralSecurityException, IOException {
         ClusterKey key = ClusterKey.loadOrCreate(directory.resolve("cluster.key"), new SecureRandom());
-        NKey pair =
-                NKey.fromSeed(NKeyText.encodeSeed(NKeyText.Kind.ACCOUNT, key.deriveBytes("nkey admission issuer", 32)));
+        NKey pair = NKey.fromSeed(
+                NKeyText.encodeSeed(NKeyText.Kind.ACCOUNT, DerivedBytes.of(key, "nkey admission issuer", 32)));
         String claims = BusPermissions.everything().toJson();
 
         String jwt = new CalloutJwtIssuer(BusKeys.admissionIssuer(key), () -> NOW)
