@@ -23,11 +23,13 @@ final class PositionFile implements PositionStore {
     private final Path path;
     private final FileChannel file;
     private final MarksFile marks;
+    private final AnchorFile anchor;
 
-    private PositionFile(Path path, FileChannel file, MarksFile marks) {
+    private PositionFile(Path path, FileChannel file, MarksFile marks, AnchorFile anchor) {
         this.path = path;
         this.file = file;
         this.marks = marks;
+        this.anchor = anchor;
     }
 
     /** Opens the files of a reader; creates that of the position when it does not exist. */
@@ -38,7 +40,8 @@ final class PositionFile implements PositionStore {
                     path,
                     FileChannel.open(
                             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                    new MarksFile(directory.resolve(reader + ".marks")));
+                    new MarksFile(directory.resolve(reader + ".marks")),
+                    new AnchorFile(directory.resolve(reader + ".anchor")));
         } catch (IOException e) {
             throw new StateDirectoryException("cannot open " + path + ": " + e, e);
         }
@@ -87,6 +90,16 @@ final class PositionFile implements PositionStore {
     @Override
     public void writeMarks(RoomMarks received) {
         marks.write(received);
+    }
+
+    @Override
+    public Optional<byte[]> anchor() {
+        return anchor.read();
+    }
+
+    @Override
+    public void writeAnchor(byte[] bytes) {
+        anchor.write(bytes);
     }
 
     @Override

@@ -7,6 +7,9 @@ import java.util.Optional;
  * by one thread at a time.
  */
 interface PositionStore extends AutoCloseable {
+    /** The greatest length of an anchor. */
+    int MAX_ANCHOR_BYTES = 64;
+
     /** Returns the stored position; empty when there is none yet. */
     Optional<MessagePosition> read();
 
@@ -18,6 +21,16 @@ interface PositionStore extends AutoCloseable {
 
     /** Replaces the stored marks by those of the stored position. */
     void writeMarks(RoomMarks received);
+
+    /** Returns the anchor that was stored last; empty when there is none, or it is empty or damaged. */
+    Optional<byte[]> anchor();
+
+    /**
+     * Replaces the anchor, by which a reader recognizes the history that its position belongs to.
+     *
+     * @param anchor at most {@value #MAX_ANCHOR_BYTES} bytes
+     */
+    void writeAnchor(byte[] anchor);
 
     @Override
     void close();

@@ -11,6 +11,7 @@ final class TransientRoomMemory implements RoomMemory {
     private final Set<RoomId> rooms = ConcurrentHashMap.newKeySet();
     private final Map<String, MessagePosition> positions = new ConcurrentHashMap<>();
     private final Map<String, RoomMarks> marks = new ConcurrentHashMap<>();
+    private final Map<String, byte[]> anchors = new ConcurrentHashMap<>();
 
     @Override
     public Set<RoomId> joined() {
@@ -57,6 +58,18 @@ final class TransientRoomMemory implements RoomMemory {
             @Override
             public void writeMarks(RoomMarks received) {
                 marks.put(reader, received);
+            }
+
+            @Override
+            public Optional<byte[]> anchor() {
+                return Optional.ofNullable(anchors.get(reader))
+                        .filter(anchor -> anchor.length > 0)
+                        .map(byte[]::clone);
+            }
+
+            @Override
+            public void writeAnchor(byte[] anchor) {
+                anchors.put(reader, anchor.clone());
             }
 
             @Override

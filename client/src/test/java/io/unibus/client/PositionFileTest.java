@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,24 @@ final class PositionFileTest {
                 assertThatExceptionOfType(StateDirectoryException.class)
                         .isThrownBy(positions::read)
                         .withMessageContaining("is damaged");
+            }
+        }
+    }
+
+    @Test
+    void anchorIsKeptAndReadsAsAbsentWhenDamaged() throws IOException {
+        byte[] anchor = {1, 2, 3, 4, 5};
+        try (PositionFile positions = PositionFile.open(directory, "room.billing")) {
+            assertThat(positions.anchor()).isEmpty();
+            positions.writeAnchor(anchor);
+        }
+        Path file = directory.resolve("room.billing.anchor");
+        try (PositionFile positions = PositionFile.open(directory, "room.billing")) {
+            assertThat(positions.anchor()).contains(anchor);
+            byte[] whole = Files.readAllBytes(file);
+            for (byte[] damaged : new byte[][] {{}, new byte[whole.length], Arrays.copyOf(whole, whole.length - 1)}) {
+                Files.write(file, damaged);
+                assertThat(positions.anchor()).isEmpty();
             }
         }
     }
