@@ -1,6 +1,5 @@
 package io.unibus.client;
 
-import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,7 +9,8 @@ import java.util.Optional;
 
 /**
  * A small file of the state directory that is replaced as a whole, so that a crash leaves either the old or the new
- * content. It is not forced to disk: after a loss of power it may have an earlier content.
+ * content. It is not forced to disk: after a loss of power it may have an earlier content, or a damaged one. One
+ * writer at a time may use it.
  */
 record AtomicFile(Path path) {
     /** Returns the content; empty when the file does not exist. */
@@ -32,13 +32,5 @@ record AtomicFile(Path path) {
         } catch (IOException e) {
             throw new StateDirectoryException("cannot write " + path + ": " + e, e);
         }
-    }
-
-    /** Returns the error for a content that cannot be decoded. */
-    StateDirectoryException damaged(MalformedException e) {
-        return new StateDirectoryException(
-                path + " is damaged (" + e.getMessage() + "): restore it from a backup, or move it away; earlier"
-                        + " messages may then be shown again",
-                e);
     }
 }

@@ -8,17 +8,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Stores the chains that an identity has verified, to compare what nodes show later with them. Thread-safe; hold its
- * monitor to read and then change it atomically.
+ * Stores the chains that an identity has verified, to compare what nodes show later with them. Thread-safe; rooms
+ * do not wait for each other.
  */
 interface ChainPins {
     /** Returns the verified part of a room's chain. */
     Optional<VerifiedChain> find(RoomId room);
 
     /**
-     * Stores links that were verified to follow the stored ones, and the chain after them.
+     * Stores links that were verified to follow stored ones, and the chain after them. Skips those that another thread or
+     * process has stored meanwhile.
      *
      * @param links at least one, the last of them that of {@code after}
+     * @throws RoomForkedException when other links were stored in their place
      */
     void append(List<RoomLink> links, VerifiedChain after);
 

@@ -1,80 +1,96 @@
 package io.unibus.client;
 
-import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stores the memory of rooms in files of the state directory: {@code joined}, with a room id on each line,
- * {@code rooms/<room>.marks}, and a {@link PositionFile} for each named reader. A loss of power can lose the last second
- * of the marks, and with it the protection against replays of that second.
+ * Stores the memory of rooms in the state directory: in a {@link JoinedFile}, a {@link SharedMarksFile} for each room, and
+ * a {@link PositionFile} for each named reader. A name belongs to one instance while that has its position open.
  */
 final class FileRoomMemory implements RoomMemory {
-    private final AtomicFile joinedFile;
+    private final JoinedFile joined;
     private final Path rooms;
+    private final StateLocks locks;
+    private final Map<RoomId, SharedMarksFile> marks = new ConcurrentHashMap<>();
+    private final Map<String, ReaderLock> readers = new ConcurrentHashMap<>();
 
-    FileRoomMemory(Path directory, Path rooms) {
-        this.joinedFile = new AtomicFile(directory.resolve("joined"));
+    FileRoomMemory(Path directory, Path rooms, StateLocks locks) {
+        this.joined = new JoinedFile(directory.resolve("joined"), locks);
         this.rooms = rooms;
+        this.locks = locks;
     }
 
     @Override
-    public synchronized Set<RoomId> joined() {
-        try {
-            return joinedFile
-                    .read()
-                    .map(bytes -> new String(bytes, StandardCharsets.UTF_8)
-                            .lines()
-                            .map(RoomId::new)
-                            .collect(Collectors.toCollection(LinkedHashSet::new)))
-                    .orElseGet(LinkedHashSet::new);
-        } catch (MalformedException e) {
-            throw joinedFile.damaged(e);
-        }
+    public Set<RoomId> joined() {
+        return joined.read();
     }
 
     @Override
-    public synchronized void join(RoomId room) {
-        Set<RoomId> all = joined();
-        if (all.add(room)) {
-            writeJoined(all);
-        }
+    public void join(RoomId room) {
+        joined.add(room);
     }
 
     @Override
-    public synchronized void leave(RoomId room) {
-        Set<RoomId> all = joined();
-        if (all.remove(room)) {
-            writeJoined(all);
-        }
-    }
-
-    private void writeJoined(Set<RoomId> all) {
-        String lines = all.stream().map(room -> room + "\n").collect(Collectors.joining());
-        joinedFile.write(lines.getBytes(StandardCharsets.UTF_8));
+    public void leave(RoomId room) {
+        joined.remove(room);
     }
 
     @Override
-    public synchronized Optional<RoomMarks> marks(RoomId room) {
+    public Optional<RoomMarks> marks(RoomId room) {
         return marksFile(room).read();
     }
 
     @Override
-    public synchronized void saveMarks(RoomId room, RoomMarks marks) {
-        marksFile(room).write(marks);
+    public void saveMarks(RoomId room, RoomMarks received) {
+        marksFile(room).write(received);
     }
 
     @Override
     public PositionStore positions(RoomId room, String name) {
-        return PositionFile.open(rooms, room + "." + name);
+        String reader = room + "." + name;
+        ReaderLock lock = readers.computeIfAbsent(reader, unused -> new ReaderLock(reader + ".position"));
+        if (!lock.acquire()) {
+            throw StateDirectoryException.inUse("the saved position " + name + " of room " + room
+                    + " is in use by another client with the same identity: stop that one, or choose another name or"
+                    + " state directory for this one");
+        }
+        try {
+            return PositionFile.open(rooms, reader, lock::release);
+        } catch (StateDirectoryException e) {
+            lock.release();
+            throw e;
+        }
     }
 
-    private MarksFile marksFile(RoomId room) {
-        return new MarksFile(rooms.resolve(room + ".marks"));
+    private SharedMarksFile marksFile(RoomId room) {
+        return marks.computeIfAbsent(room, unused -> new SharedMarksFile(rooms.resolve(room + ".marks"), locks));
+    }
+
+    /** The lock of a reader's name. Counts its users, since a client may read a history from where it subscribes. */
+    private final class ReaderLock {
+        private final String name;
+        private int users;
+
+        ReaderLock(String name) {
+            this.name = name;
+        }
+
+        synchronized boolean acquire() {
+            if (users == 0 && !locks.acquire(name)) {
+                return false;
+            }
+            users++;
+            return true;
+        }
+
+        synchronized void release() {
+            if (--users == 0) {
+                locks.release(name);
+            }
+        }
     }
 }

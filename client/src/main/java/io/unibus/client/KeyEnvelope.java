@@ -9,10 +9,13 @@ import java.nio.ByteBuffer;
  * (32), the ciphertext of the 32-byte room key with its tag (48).
  */
 final class KeyEnvelope {
+    /** The length of the room key. */
+    static final int KEY_BYTES = 32;
+
     private static final byte VERSION = 1;
     private static final int AUTHOR_BYTES = 32;
     private static final int ENCAPSULATED_BYTES = 32;
-    private static final int CIPHERTEXT_BYTES = RoomSecret.BYTES + 16;
+    private static final int CIPHERTEXT_BYTES = KEY_BYTES + 16;
     private static final int BYTES = 1 + AUTHOR_BYTES + ENCAPSULATED_BYTES + CIPHERTEXT_BYTES;
 
     private final Endpoint author;

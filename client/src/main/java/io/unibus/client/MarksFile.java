@@ -4,7 +4,10 @@ import io.unibus.protocol.MalformedException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Stores {@link RoomMarks} in a file. */
+/**
+ * Stores {@link RoomMarks} in a file. They change too often to be forced to disk, so a loss of power can damage the file,
+ * which then counts as missing.
+ */
 final class MarksFile {
     private final AtomicFile file;
 
@@ -17,7 +20,11 @@ final class MarksFile {
         try {
             return file.read().map(RoomMarks::decode);
         } catch (MalformedException e) {
-            throw file.damaged(e);
+            ClientLog.warn(
+                    "{0} is damaged, as after a loss of power, and will be replaced; replays of recent frames may be"
+                            + " accepted once ({1})",
+                    file.path(), e.getMessage());
+            return Optional.empty();
         }
     }
 

@@ -22,8 +22,12 @@ final class MemoryPins implements ChainPins {
 
     @Override
     public synchronized void append(List<RoomLink> added, VerifiedChain after) {
-        links.computeIfAbsent(after.room(), room -> new ArrayList<>()).addAll(added);
-        chains.put(after.room(), after);
+        List<RoomLink> unstored =
+                ChainOverlap.unstored(added, links(after.room(), added.get(0).number() - 1));
+        if (!unstored.isEmpty()) {
+            links.computeIfAbsent(after.room(), room -> new ArrayList<>()).addAll(unstored);
+            chains.put(after.room(), after);
+        }
     }
 
     @Override
@@ -42,8 +46,7 @@ final class MemoryPins implements ChainPins {
 
     @Override
     public synchronized List<RoomLink> links(RoomId room, long from) {
-        return links.getOrDefault(room, List.of()).stream()
-                .filter(link -> link.number() >= from)
-                .toList();
+        List<RoomLink> all = links.getOrDefault(room, List.of());
+        return List.copyOf(all.subList((int) Math.min(Math.max(0, from - 1), all.size()), all.size()));
     }
 }

@@ -6,15 +6,17 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Stores the position of a frame and the index in it in a file of one line, {@code <reader>.position}, and the marks
- * beside it in {@code <reader>.marks}. The line is overwritten with a single write, so a killed process leaves either the
- * old or the new position. It is not forced to disk: after a loss of power the file may hold an earlier one.
+ * Stores the position of a frame and the index in it in a file of one line, {@code <reader>.position}, and beside it
+ * {@code <reader>.marks} and {@code <reader>.anchor}. The line is overwritten with a single write, so a killed process
+ * leaves either the old or the new position. Only the first one is forced to disk: after a loss of power a reader may
+ * continue at an earlier position, but does not begin anew, which would skip messages.
  */
 final class PositionFile implements PositionStore {
     private static final Pattern LINE = Pattern.compile("([0-9]{19}) ([0-9]{10})\n");
@@ -24,24 +26,32 @@ final class PositionFile implements PositionStore {
     private final FileChannel file;
     private final MarksFile marks;
     private final AnchorFile anchor;
+    private final Runnable onClose;
+    private boolean durable;
+    private boolean closed;
 
-    private PositionFile(Path path, FileChannel file, MarksFile marks, AnchorFile anchor) {
+    private PositionFile(Path path, FileChannel file, String reader, Runnable onClose) {
         this.path = path;
         this.file = file;
-        this.marks = marks;
-        this.anchor = anchor;
+        this.marks = new MarksFile(path.resolveSibling(reader + ".marks"));
+        this.anchor = new AnchorFile(path.resolveSibling(reader + ".anchor"));
+        this.onClose = onClose;
     }
 
-    /** Opens the files of a reader; creates that of the position when it does not exist. */
-    static PositionFile open(Path directory, String reader) {
+    /**
+     * Opens the files of a reader; creates that of the position when it does not exist.
+     *
+     * @param onClose called once, when they are closed
+     */
+    static PositionFile open(Path directory, String reader, Runnable onClose) {
         Path path = directory.resolve(reader + ".position");
         try {
             return new PositionFile(
                     path,
                     FileChannel.open(
                             path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                    new MarksFile(directory.resolve(reader + ".marks")),
-                    new AnchorFile(directory.resolve(reader + ".anchor")));
+                    reader,
+                    onClose);
         } catch (IOException e) {
             throw new StateDirectoryException("cannot open " + path + ": " + e, e);
         }
@@ -58,7 +68,7 @@ final class PositionFile implements PositionStore {
         } catch (IOException e) {
             throw new StateDirectoryException("cannot read " + path + ": " + e, e);
         }
-        if (bytes.position() == 0) {
+        if (Arrays.equals(bytes.array(), new byte[LENGTH + 1])) { // also if the power was lost during the first write
             return Optional.empty();
         }
         Matcher line = LINE.matcher(new String(bytes.array(), 0, bytes.position(), StandardCharsets.US_ASCII));
@@ -66,6 +76,7 @@ final class PositionFile implements PositionStore {
             throw new StateDirectoryException(
                     path + " is damaged: restore it from a backup, or remove it to begin with new messages");
         }
+        durable = true;
         return Optional.of(new MessagePosition(Long.parseLong(line.group(1)), Integer.parseUnsignedInt(line.group(2))));
     }
 
@@ -76,6 +87,11 @@ final class PositionFile implements PositionStore {
         try {
             while (bytes.hasRemaining()) {
                 file.write(bytes, bytes.position());
+            }
+            if (!durable) {
+                file.force(true);
+                DurableFiles.forceName(path);
+                durable = true;
             }
         } catch (IOException e) {
             throw new StateDirectoryException("cannot write " + path + ": " + e, e);
@@ -104,10 +120,16 @@ final class PositionFile implements PositionStore {
 
     @Override
     public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
         try {
             file.close();
         } catch (IOException e) {
             throw new StateDirectoryException("cannot close " + path + ": " + e, e);
+        } finally {
+            onClose.run();
         }
     }
 }

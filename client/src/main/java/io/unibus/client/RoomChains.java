@@ -1,31 +1,26 @@
 package io.unibus.client;
 
-import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.Member;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.Subject;
-import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.stream.Collectors;
+import java.util.function.BiConsumer;
 
 /**
- * The verified chains of one identity's rooms. Verifies the new links that a node shows, and stores them. Thread-safe;
- * of all instances that share the same pins, only one reads at a time.
+ * The verified chains of one identity's rooms. Verifies the new links that a node shows, and stores them. Thread-safe
+ * without a lock: threads and processes may verify the same links at once, and the pins store each of them once.
  */
 final class RoomChains {
     /**
-     * The maximum number of comparisons between chain and member list, which are two requests. They are repeated when
-     * the room changes in between.
+     * The number of comparisons between chain and member list before the node is blamed. The first list may come from
+     * another node than the links, which is behind until it is asked for a link that it lacks.
      */
-    private static final int MAX_COMPARISONS = 5;
+    private static final int MAX_COMPARISONS = 2;
 
     /** The code with which a node refuses a change that lacks its link. */
     private static final String NOT_ADOPTED = "link-does-not-match";
@@ -53,15 +48,16 @@ final class RoomChains {
      * @throws RoomForgedException when a link was signed by somebody who was not allowed to
      */
     Optional<VerifiedChain> refresh(RoomId room) {
-        synchronized (pins) {
-            Optional<VerifiedChain> chain =
-                    new ChainReader(client, room, pins::append, ChainReader.MAX_BYTES).read(pins.find(room));
-            if (chain.isEmpty() && ChainRoomId.hasForm(room)) {
-                throw new RoomForgedException(
-                        room, "it has no chain of members, although its id was derived from one.");
-            }
-            return chain;
+        return read(room, pins.find(room), pins::append);
+    }
+
+    private Optional<VerifiedChain> read(
+            RoomId room, Optional<VerifiedChain> known, BiConsumer<List<RoomLink>, VerifiedChain> store) {
+        Optional<VerifiedChain> chain = new ChainReader(client, room, store, ChainReader.MAX_BYTES).read(known);
+        if (chain.isEmpty() && ChainRoomId.hasForm(room)) {
+            throw new RoomForgedException(room, "it has no chain of members, although its id was derived from one.");
         }
+        return chain;
     }
 
     /** Returns the refusal to use an encrypted room for which {@link #refresh} has found no chain. */
@@ -81,38 +77,38 @@ final class RoomChains {
     /** Stores a link that this client has signed and the node has accepted. */
     void accept(ChainState after) {
         List<RoomLink> added = List.of(after.link());
-        synchronized (pins) {
-            Optional<VerifiedChain> before = pins.find(after.room());
-            if (before.isEmpty()) {
-                pins.append(added, VerifiedChain.of(added, after));
-            } else if (after.link()
-                    .content()
-                    .previous()
-                    .equals(before.get().head().hash())) {
-                pins.append(added, before.get().followedBy(added, after));
-            }
+        Optional<VerifiedChain> before = pins.find(after.room());
+        if (before.isEmpty()) {
+            pins.append(added, VerifiedChain.of(added, after));
+        } else if (after.link().content().previous().equals(before.get().head().hash())) {
+            pins.append(added, before.get().followedBy(added, after));
         }
     }
 
     /**
-     * Verifies the new links of a room's chain, and that the node lists exactly the members of the chain.
+     * Verifies the new links of a room's chain, and that the node lists exactly the members of the chain. The list is
+     * requested after the links, so it may also show what later links have changed.
      *
      * @throws RoomForgedException when the node lists too many or too few; the message names them
      */
     Optional<VerifiedChain> confirm(RoomId room) {
         Optional<VerifiedChain> chain = refresh(room);
         for (int comparisons = 1; chain.isPresent(); comparisons++) {
-            Optional<String> difference = difference(chain.get().state(), client.members(room));
+            MemberComparison comparison = new MemberComparison(chain.get().state(), client.members(room));
+            if (comparison.difference().isEmpty()) {
+                return chain;
+            }
+            chain = read(room, chain, (links, after) -> {
+                pins.append(links, after);
+                comparison.explainBy(links);
+            });
+            Optional<String> difference = comparison.difference();
             if (difference.isEmpty()) {
                 return chain;
             }
-            Optional<VerifiedChain> later = refresh(room);
-            boolean changed =
-                    later.isPresent() && !later.get().head().equals(chain.get().head());
-            if (!changed || comparisons == MAX_COMPARISONS) {
+            if (comparisons == MAX_COMPARISONS) {
                 throw new RoomForgedException(room, difference.get());
             }
-            chain = later;
         }
         return chain;
     }
@@ -156,24 +152,5 @@ final class RoomChains {
     /** Returns the stored links from a number on. */
     List<RoomLink> storedLinks(RoomId room, long from) {
         return pins.links(room, from);
-    }
-
-    private static Optional<String> difference(ChainState chain, List<Member> listed) {
-        SortedMap<Endpoint, ChainMember> members = chain.members();
-        for (Member member : listed) {
-            ChainMember signed = members.get(member.endpoint());
-            if (signed == null) {
-                return Optional.of(member.endpoint() + " is a member, although no owner has added it.");
-            }
-            if (signed.role() != member.role()) {
-                return Optional.of(member.endpoint() + " has the role " + member.role() + ", but was added as "
-                        + signed.role() + ".");
-            }
-        }
-        Set<Endpoint> endpoints = listed.stream().map(Member::endpoint).collect(Collectors.toSet());
-        return members.keySet().stream()
-                .filter(endpoint -> !endpoints.contains(endpoint))
-                .findFirst()
-                .map(endpoint -> endpoint + " is not a member, although nobody has removed it.");
     }
 }

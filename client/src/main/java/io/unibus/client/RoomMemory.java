@@ -18,9 +18,13 @@ interface RoomMemory {
     /** Returns the marks of a room that were stored last. */
     Optional<RoomMarks> marks(RoomId room);
 
-    /** Replaces the stored marks of a room. */
+    /** Replaces the marks of a room that were read or stored here, and keeps what other processes have added. */
     void saveMarks(RoomId room, RoomMarks marks);
 
-    /** Opens the stored position of a named reader of a room's history; the caller closes it. */
+    /**
+     * Opens the stored position of a named reader of a room's history; the caller closes it.
+     *
+     * @throws StateDirectoryException when another client has it open and does not close it in time
+     */
     PositionStore positions(RoomId room, String name);
 }

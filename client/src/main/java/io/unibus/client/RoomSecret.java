@@ -16,7 +16,7 @@ import org.bouncycastle.crypto.InvalidCipherTextException;
  * who knows the recipient's public key can seal one in any author's name.
  */
 public final class RoomSecret {
-    static final int BYTES = 32;
+    static final int BYTES = KeyEnvelope.KEY_BYTES;
 
     private final byte[] bytes;
 

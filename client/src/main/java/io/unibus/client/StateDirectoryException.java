@@ -1,7 +1,8 @@
 package io.unibus.client;
 
 /**
- * Thrown when the state directory of an identity is in use by another process, damaged, or cannot be read or written.
+ * Thrown when the state directory of an identity is damaged or cannot be read or written, or when another process keeps
+ * it, or a saved position in it, for itself.
  */
 public final class StateDirectoryException extends ClientException {
     private static final long serialVersionUID = 1L;
@@ -26,7 +27,7 @@ public final class StateDirectoryException extends ClientException {
         return new StateDirectoryException(message, true);
     }
 
-    /** Returns whether another process uses the directory, so that it may be free later. */
+    /** Returns whether another process keeps what was needed, so that it may be free later. */
     public boolean isInUse() {
         return inUse;
     }

@@ -23,14 +23,16 @@ final class StateFormat {
     }
 
     /**
-     * Records the version in a directory that names none. Call it while the directory is locked.
+     * Records the version in a directory that names none.
      *
      * @throws StateDirectoryException as {@link #requireKnown()} does
      */
-    void claim() {
-        read().ifPresentOrElse(
-                        this::requireKnown,
-                        () -> file.write((FORMAT.tag() + "\n").getBytes(StandardCharsets.US_ASCII)));
+    void claim(StateLocks locks) {
+        locks.run(file.path(), () -> read().ifPresentOrElse(this::requireKnown, this::write));
+    }
+
+    private void write() {
+        file.write((FORMAT.tag() + "\n").getBytes(StandardCharsets.US_ASCII));
     }
 
     /** Returns the recorded tag. A loss of power can leave the file blank, which is the same as none. */

@@ -61,7 +61,7 @@ public final class UnibusClientBuilder {
         return this;
     }
 
-    /** Stores what the client verifies in a directory, which one process uses at a time. */
+    /** Stores what the client verifies in a directory, which processes of one identity can share. */
     public UnibusClientBuilder state(Path directory) {
         stateDirectory = directory;
         return this;

@@ -16,11 +16,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +41,7 @@ final class FilePinsTest {
 
     private Path file;
     private FilePins pins;
+    private StateLocks locks;
 
     @BeforeEach
     void keepFourLinks() {
@@ -44,8 +49,98 @@ final class FilePinsTest {
         room.rekeyBy(owner, random);
         room.leaveBy(bot);
         file = directory.resolve(room.id + ".links");
-        pins = new FilePins(directory);
+        locks = StateLocks.open(directory, Duration.ZERO);
+        pins = reopened();
         pins.append(room.links(), chain(room.links()));
+    }
+
+    @AfterEach
+    void releaseLocks() {
+        locks.close();
+    }
+
+    @Test
+    void linksOfAnotherProcessAreSeenAndStoredOnce() throws IOException {
+        addRandomLinks(6);
+        List<RoomLink> links = room.links();
+        FilePins other = reopened();
+        other.append(links.subList(4, 7), chain(links.subList(0, 7)));
+        assertThat(pins.find(room.id).orElseThrow().state())
+                .isEqualTo(chain(links.subList(0, 7)).state());
+
+        pins.append(links.subList(4, 10), chain(links));
+        other.append(links.subList(7, 8), chain(links.subList(0, 8)));
+
+        assertThat(other.find(room.id).orElseThrow().state())
+                .isEqualTo(chain(links).state());
+        assertThat(Files.readAllLines(file)).hasSize(10);
+        assertThat(reopened().links(room.id, 1)).isEqualTo(links);
+    }
+
+    @Test
+    void otherLinksThanThoseStoredMeanwhileAreAFork() {
+        List<RoomLink> stored = room.links();
+        MemoryPins inMemory = new MemoryPins();
+        inMemory.append(stored, chain(stored));
+        room.rollBack(3);
+        room.rekeyBy(owner, random);
+        room.rekeyBy(owner, random);
+
+        for (ChainPins store : List.of(pins, inMemory)) {
+            for (int from = 0; from < 5; from++) {
+                List<RoomLink> other = room.links().subList(from, 5);
+                assertThatExceptionOfType(RoomForkedException.class)
+                        .isThrownBy(() -> store.append(other, chain(room.links())))
+                        .satisfies(e -> assertThat(e.known()).isEqualTo(stored.get(3)));
+            }
+            assertThat(store.links(room.id, 1)).isEqualTo(stored);
+        }
+    }
+
+    @Test
+    void chainThatAnotherProcessReplacedIsNotUsedOn() {
+        room.rollBack(3);
+        room.rekeyBy(owner, random);
+        room.rekeyBy(owner, random);
+        reopened().replace(room.links(), chain(room.links()));
+
+        assertThatExceptionOfType(StateDirectoryException.class)
+                .isThrownBy(() -> pins.find(room.id))
+                .withMessageContaining("start this program again");
+        assertThat(reopened().links(room.id, 1)).isEqualTo(room.links());
+    }
+
+    @Test
+    void blocksThatNeverReachedTheDiskAreWrittenAgain() throws IOException {
+        byte[] whole = Files.readAllBytes(file);
+        byte[] torn = whole.clone();
+        int third = String.join("\n", Files.readAllLines(file).subList(0, 2)).length() + 1;
+        Arrays.fill(torn, third + 10, third + 100, (byte) 0);
+        Files.write(file, torn);
+        FilePins restarted = reopened();
+        assertThat(restarted.links(room.id, 1)).isEqualTo(room.links().subList(0, 2));
+
+        restarted.append(room.links().subList(2, 4), chain(room.links()));
+
+        assertThat(file).hasBinaryContent(whole);
+    }
+
+    @Test
+    void roomDoesNotWaitForTheFileOfAnother() throws Exception {
+        FakeRoom another = FakeRoom.madeBy(owner, random);
+        assertThat(locks.acquire(file.getFileName().toString())).isTrue();
+        FutureTask<Optional<VerifiedChain>> waiting = new FutureTask<>(() -> pins.find(room.id));
+        Thread thread = new Thread(waiting);
+        thread.start();
+        while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+
+        pins.append(another.links(), chain(another.links()));
+
+        assertThat(waiting).isNotDone();
+        locks.release(file.getFileName().toString());
+        assertThat(waiting.get()).isPresent();
     }
 
     @Test
@@ -191,7 +286,7 @@ final class FilePinsTest {
     }
 
     private FilePins reopened() {
-        return new FilePins(directory);
+        return new FilePins(directory, locks);
     }
 
     private void assertDamaged(int line, List<String> lines) throws IOException {

@@ -3,13 +3,21 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.frame.FrameSession;
 import io.unibus.protocol.frame.ReplayMarks;
+import io.unibus.protocol.frame.ReplayMarks.SessionMark;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,13 +28,19 @@ final class FileRoomMemoryTest {
     @TempDir
     private Path directory;
 
-    @BeforeEach
-    void makeDirectory() throws IOException {
-        Files.createDirectory(directory.resolve("rooms"));
+    private final List<StateDirectory> users = new ArrayList<>();
+    private final SeededRandom random = SeededRandom.fresh();
+    private final Endpoint sender = Identity.generate(random).endpoint();
+
+    @AfterEach
+    void closeUsers() {
+        users.forEach(StateDirectory::close);
     }
 
-    private FileRoomMemory memory() {
-        return new FileRoomMemory(directory, directory.resolve("rooms"));
+    /** Returns the memory of one more user of the directory. */
+    private RoomMemory memory() {
+        users.add(StateDirectory.open(directory, Duration.ZERO));
+        return users.get(users.size() - 1).memory();
     }
 
     @Test
@@ -86,11 +100,93 @@ final class FileRoomMemoryTest {
         assertThatExceptionOfType(StateDirectoryException.class)
                 .isThrownBy(() -> memory().joined())
                 .withMessageContaining("joined is damaged");
-        for (byte[] bytes : new byte[][] {{}, {1, 2, 3}, new byte[20]}) {
+    }
+
+    @Test
+    void marksThatALossOfPowerDamagedCountAsMissing() throws IOException {
+        RoomMemory memory = memory();
+        RoomMarks marks = marks(0, mark(1, 5));
+        for (byte[] bytes : new byte[][] {{}, {1, 2, 3}, new byte[20], Arrays.copyOf(marks.encode(), 50)}) {
             Files.write(directory.resolve("rooms/build-room.marks"), bytes);
-            assertThatExceptionOfType(StateDirectoryException.class)
-                    .isThrownBy(() -> memory().marks(ROOM))
-                    .withMessageContaining("is damaged");
+            Files.write(directory.resolve("rooms/build-room.billing.marks"), bytes);
+            try (PositionStore billing = memory.positions(ROOM, "billing")) {
+                assertThat(billing.marks()).isEmpty();
+            }
+            assertThat(memory.marks(ROOM)).isEmpty();
+            memory.saveMarks(ROOM, marks);
+            assertThat(memory().marks(ROOM)).contains(marks);
         }
+    }
+
+    @Test
+    void joinThatALossOfPowerInterruptedIsIgnored() throws IOException {
+        for (String rest : List.of("other-r", "\0\0\0\0", "\0\0\0\0oom\n")) {
+            Files.writeString(directory.resolve("joined"), "build-room\n" + rest);
+            assertThat(memory().joined()).containsExactly(ROOM);
+
+            memory().join(OTHER);
+
+            assertThat(directory.resolve("joined")).content().isEqualTo("build-room\nother-room\n");
+        }
+    }
+
+    @Test
+    void marksOfTwoUsersAreMergedUntilTheyForgetThem() {
+        RoomMemory first = memory();
+        RoomMemory second = memory();
+        first.saveMarks(ROOM, marks(0, mark(1, 9), mark(2, 1)));
+        second.saveMarks(ROOM, marks(0, mark(1, 4), mark(3, 7)));
+        second.saveMarks(ROOM, marks(0, mark(1, 5), mark(3, 8)));
+        assertThat(storedSessions()).containsExactlyInAnyOrder(mark(1, 9), mark(2, 1), mark(3, 8));
+
+        first.saveMarks(ROOM, marks(0, mark(1, 9)));
+
+        assertThat(storedSessions()).containsExactlyInAnyOrder(mark(1, 9), mark(3, 8));
+    }
+
+    @Test
+    void marksOfAHistoryAreThoseOfTheLatestPositionUnlessItWentBack() {
+        RoomMemory ahead = memory();
+        RoomMemory behind = memory();
+        ahead.saveMarks(ROOM, marks(20, mark(1, 20)));
+        behind.saveMarks(ROOM, marks(10, mark(1, 10)));
+        assertThat(memory().marks(ROOM)).contains(marks(20, mark(1, 20)));
+
+        behind.saveMarks(ROOM, marks(3, mark(1, 3)));
+
+        assertThat(memory().marks(ROOM)).contains(marks(3, mark(1, 3)));
+    }
+
+    @Test
+    void nameOfAReaderBelongsToOneUserUntilItsLastUseEnds() {
+        RoomMemory first = memory();
+        RoomMemory second = memory();
+        PositionStore subscription = first.positions(ROOM, "billing");
+        PositionStore history = first.positions(ROOM, "billing");
+        history.close();
+        history.close();
+
+        assertThatExceptionOfType(StateDirectoryException.class)
+                .isThrownBy(() -> second.positions(ROOM, "billing"))
+                .withMessageStartingWith("the saved position billing of room build-room is in use")
+                .matches(StateDirectoryException::isInUse);
+        second.positions(OTHER, "billing").close();
+
+        subscription.close();
+        second.positions(ROOM, "billing").close();
+    }
+
+    private List<SessionMark> storedSessions() {
+        return memory().marks(ROOM).orElseThrow().replays().sessions();
+    }
+
+    private static RoomMarks marks(long position, SessionMark... sessions) {
+        return new RoomMarks(position, new ReplayMarks(List.of(sessions), List.of()));
+    }
+
+    private SessionMark mark(int session, long greatest) {
+        byte[] id = new byte[FrameSession.BYTES];
+        id[0] = (byte) session;
+        return new SessionMark(Epoch.FIRST, sender, FrameSession.of(id), greatest, Instant.ofEpochSecond(greatest));
     }
 }

@@ -16,12 +16,22 @@ final class PositionFileTest {
 
     @Test
     void thePlaceThatWasKeptLastIsRead() {
-        try (PositionFile positions = PositionFile.open(directory, "room.billing")) {
+        try (PositionFile positions = PositionFile.open(directory, "room.billing", () -> {})) {
             assertThat(positions.read()).isEmpty();
             positions.write(new MessagePosition(Long.MAX_VALUE, Integer.MAX_VALUE));
             positions.write(new MessagePosition(7, 3));
         }
-        try (PositionFile positions = PositionFile.open(directory, "room.billing")) {
+        try (PositionFile positions = PositionFile.open(directory, "room.billing", () -> {})) {
+            assertThat(positions.read()).contains(new MessagePosition(7, 3));
+        }
+    }
+
+    @Test
+    void firstPositionThatNeverReachedTheDiskIsNone() throws IOException {
+        Files.write(directory.resolve("room.billing.position"), new byte[31]);
+        try (PositionFile positions = PositionFile.open(directory, "room.billing", () -> {})) {
+            assertThat(positions.read()).isEmpty();
+            positions.write(new MessagePosition(7, 3));
             assertThat(positions.read()).contains(new MessagePosition(7, 3));
         }
     }
@@ -32,7 +42,7 @@ final class PositionFileTest {
         for (String content :
                 new String[] {"7 3\n", "0000000000000000007 000000000x\n", "0000000000000000007 0000000003\nx"}) {
             Files.writeString(file, content);
-            try (PositionFile positions = PositionFile.open(directory, "room.billing")) {
+            try (PositionFile positions = PositionFile.open(directory, "room.billing", () -> {})) {
                 assertThatExceptionOfType(StateDirectoryException.class)
                         .isThrownBy(positions::read)
                         .withMessageContaining("is damaged");
@@ -43,12 +53,12 @@ final class PositionFileTest {
     @Test
     void anchorIsKeptAndReadsAsAbsentWhenDamaged() throws IOException {
         byte[] anchor = {1, 2, 3, 4, 5};
-        try (PositionFile positions = PositionFile.open(directory, "room.billing")) {
+        try (PositionFile positions = PositionFile.open(directory, "room.billing", () -> {})) {
             assertThat(positions.anchor()).isEmpty();
             positions.writeAnchor(anchor);
         }
         Path file = directory.resolve("room.billing.anchor");
-        try (PositionFile positions = PositionFile.open(directory, "room.billing")) {
+        try (PositionFile positions = PositionFile.open(directory, "room.billing", () -> {})) {
             assertThat(positions.anchor()).contains(anchor);
             byte[] whole = Files.readAllBytes(file);
             for (byte[] damaged : new byte[][] {{}, new byte[whole.length], Arrays.copyOf(whole, whole.length - 1)}) {

@@ -119,6 +119,59 @@ final class RoomChainsTest {
     }
 
     @Test
+    void roomThatChangesBetweenAnyTwoRequestsIsNotForged() {
+        fake.showMembers(members -> {
+            Endpoint passing = Identity.generate(random).endpoint();
+            fake.joinBy(other, passing, MemberRole.MEMBER);
+            List<Member> listed = fake.members();
+            fake.rekeyBy(other, random, passing);
+            fake.joinBy(other, Identity.generate(random).endpoint(), MemberRole.MEMBER);
+            return listed;
+        });
+
+        assertThat(rooms.verify(room).orElseThrow().state())
+                .isEqualTo(fake.chain().orElseThrow());
+    }
+
+    @Test
+    void ghostIsFoundInARoomThatKeepsChanging() {
+        fake.showMembers(members -> {
+            fake.joinBy(other, Identity.generate(random).endpoint(), MemberRole.MEMBER);
+            List<Member> listed = new ArrayList<>(fake.members());
+            listed.add(new Member(ghost.endpoint(), MemberRole.MEMBER, Instant.EPOCH));
+            return listed;
+        });
+
+        assertForged(rooms, ghost.endpoint() + " is a member, although no owner has added it");
+    }
+
+    @Test
+    void oneListOfANodeThatIsBehindIsNotForged() {
+        fake.showMembers(members -> {
+            fake.showMembers(UnaryOperator.identity());
+            return members.subList(0, 2);
+        });
+
+        assertThat(rooms.verify(room)).isPresent();
+    }
+
+    @Test
+    void nobodyWaitsForTheRequestOfAnotherThread() throws Exception {
+        ChainPins pins = new MemoryPins();
+        try (FakeNode second = FakeNode.start()) {
+            second.add(fake);
+            RoomChains viaSecond = new RoomChains(ControlPlaneClient.of(second.url(), owner), pins);
+            node.before("GET /rooms/" + room + "/links", () -> viaSecond.refresh(room));
+            int requestsBefore = node.requests().size();
+
+            new RoomChains(client(owner), pins).refresh(room);
+
+            assertThat(since(requestsBefore)).hasSize(1);
+        }
+        assertThat(pins.links(room, 1)).isEqualTo(fake.links());
+    }
+
+    @Test
     void aLinkOfAStrangerIsForged() {
         show(fake.links(), adding(ghost.endpoint(), ghost));
 

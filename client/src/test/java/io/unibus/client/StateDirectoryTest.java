@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import static io.unibus.client.StateDirectoryUser.ROOM;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -22,10 +23,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class StateDirectoryTest {
-    private static final String IN_USE =
-            " is in use by another process with the same identity: stop that one, or choose another identity or state directory"
-                    + " for this one";
-
     private final SeededRandom random = SeededRandom.fresh();
     private final Identity owner = Identity.generate(random);
 
@@ -113,84 +110,87 @@ final class StateDirectoryTest {
     }
 
     @Test
-    void aSecondUserInThisProcessIsRefusedAfterItsPatience() {
+    void processThatLocksTheWholeDirectoryIsWaitedFor() throws Exception {
+        StateDirectory.open(directory, Duration.ZERO).close();
         Duration patience = Duration.ofMillis(100);
-        try (StateDirectory first = StateDirectory.open(directory, Duration.ZERO)) {
-            assertThat(first.pins()).isNotNull();
+        Process user = startUser("lock-whole");
+        try (BufferedReader output = reader(user)) {
+            assertThat(output.readLine()).isEqualTo("locked true");
             long begin = System.nanoTime();
 
             assertThatExceptionOfType(StateDirectoryException.class)
                     .isThrownBy(() -> StateDirectory.open(directory, patience))
-                    .withMessage("the state directory " + directory + IN_USE);
+                    .withMessageStartingWith("the state directory " + directory + " is in use by a process that")
+                    .matches(StateDirectoryException::isInUse);
 
             assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(patience.toNanos());
-        }
-        StateDirectory.open(directory, Duration.ZERO).close();
-    }
-
-    @Test
-    void closingTwiceDoesNotReleaseTheNextUsersLock() {
-        StateDirectory first = StateDirectory.open(directory, Duration.ZERO);
-        first.close();
-        try (StateDirectory next = StateDirectory.open(directory, Duration.ZERO)) {
-            first.close();
-
-            assertThatExceptionOfType(StateDirectoryException.class)
-                    .isThrownBy(() -> StateDirectory.open(directory, Duration.ZERO))
-                    .withMessageContaining(IN_USE);
-            assertThat(next.pins()).isNotNull();
-        }
-    }
-
-    @Test
-    void aWaitingUserGetsTheLock() throws Exception {
-        CompletableFuture<Void> second;
-        try (StateDirectory first = StateDirectory.open(directory, Duration.ZERO)) {
-            assertThat(first.pins()).isNotNull();
-            second = CompletableFuture.runAsync(
-                    () -> StateDirectory.open(directory, Duration.ofSeconds(30)).close());
-        }
-
-        second.get(30, TimeUnit.SECONDS);
-    }
-
-    @Test
-    void anotherNameOfTheSameDirectoryIsNoWayIn() throws IOException {
-        try (StateDirectory first = StateDirectory.open(directory, Duration.ZERO)) {
-            Path link = Files.createSymbolicLink(temporary.resolve("link"), directory);
-
-            assertThatExceptionOfType(StateDirectoryException.class)
-                    .isThrownBy(() -> StateDirectory.open(link, Duration.ZERO))
-                    .withMessageContaining(IN_USE);
-            assertThat(first.pins()).isNotNull();
-        }
-    }
-
-    @Test
-    void anotherProcessIsRefused() throws Exception {
-        try (StateDirectory first = StateDirectory.open(directory, Duration.ZERO)) {
-            assertThatExceptionOfType(StateDirectoryException.class) // and must not release the lock
-                    .isThrownBy(() -> StateDirectory.open(directory, Duration.ZERO));
-
-            assertThat(answerOfAnotherProcess()).isEqualTo("the state directory " + directory + IN_USE);
-            assertThat(first.pins()).isNotNull();
-        }
-        assertThat(answerOfAnotherProcess()).isEqualTo("opened true");
-    }
-
-    @Test
-    void aProcessThatEndsLetsTheDirectoryGo() throws Exception {
-        Process user = startUser();
-        try (BufferedReader output = reader(user)) {
-            assertThat(output.readLine()).isEqualTo("opened true");
-            assertThatExceptionOfType(StateDirectoryException.class)
-                    .isThrownBy(() -> StateDirectory.open(directory, Duration.ZERO))
-                    .withMessageContaining(IN_USE);
+            user.getOutputStream().close();
+            StateDirectory.open(directory, Duration.ofSeconds(30)).close();
         } finally {
             end(user.destroyForcibly());
         }
+    }
 
-        StateDirectory.open(directory, Duration.ofSeconds(10)).close();
+    @Test
+    void wholeDirectoryCannotBeLockedUntilItsLastUserHasClosedIt() throws Exception {
+        StateDirectory first = StateDirectory.open(directory, Duration.ZERO);
+        Path link = Files.createSymbolicLink(temporary.resolve("link"), directory);
+        try (StateDirectory second = StateDirectory.open(link, Duration.ZERO)) {
+            first.close();
+            first.close();
+
+            assertThat(answerOfAnotherProcess("lock-whole")).isEqualTo("locked false");
+            second.memory().join(ROOM);
+        }
+        assertThat(answerOfAnotherProcess("lock-whole")).isEqualTo("locked true");
+    }
+
+    @Test
+    void nameOfAReaderIsExclusiveUntilItsProcessEnds() throws Exception {
+        Process user = startUser("read");
+        try (BufferedReader output = reader(user);
+                StateDirectory state = StateDirectory.open(directory, Duration.ZERO)) {
+            assertThat(output.readLine()).startsWith("reading");
+            state.memory().positions(ROOM, "other").close();
+            assertThatExceptionOfType(StateDirectoryException.class)
+                    .isThrownBy(() -> state.memory().positions(ROOM, "billing"))
+                    .withMessageContaining("the saved position billing of room build-room is in use");
+
+            end(user.destroyForcibly());
+
+            state.memory().positions(ROOM, "billing").close();
+        } finally {
+            end(user.destroyForcibly());
+        }
+    }
+
+    @Test
+    void closingReleasesTheNamesOfItsReaders() {
+        StateDirectory first = StateDirectory.open(directory, Duration.ZERO);
+        try (StateDirectory second = StateDirectory.open(directory, Duration.ZERO);
+                PositionStore stillOpen = first.memory().positions(ROOM, "billing")) {
+            stillOpen.write(new MessagePosition(5, 1));
+            first.close();
+
+            try (PositionStore taken = second.memory().positions(ROOM, "billing")) {
+                assertThat(taken.read()).contains(new MessagePosition(5, 1));
+            }
+        }
+    }
+
+    @Test
+    void processesThatJoinAtOnceLoseNoRoom() throws Exception {
+        Process user = startUser("join");
+        try (BufferedReader output = reader(user);
+                StateDirectory state = StateDirectory.open(directory, Duration.ZERO)) {
+            assertThat(output.readLine()).isEqualTo("joining");
+            StateDirectoryUser.joinMany(state, "own");
+            assertThat(output.readLine()).isNull();
+
+            assertThat(state.memory().joined()).hasSize(2 * StateDirectoryUser.JOINS);
+        } finally {
+            end(user);
+        }
     }
 
     @Test
@@ -239,8 +239,8 @@ final class StateDirectoryTest {
         }
     }
 
-    private String answerOfAnotherProcess() throws Exception {
-        Process user = startUser();
+    private String answerOfAnotherProcess(String action) throws Exception {
+        Process user = startUser(action);
         try (BufferedReader output = reader(user)) {
             String line = output.readLine();
             user.getOutputStream().close();
@@ -250,13 +250,14 @@ final class StateDirectoryTest {
         }
     }
 
-    private Process startUser() throws IOException {
+    private Process startUser(String action) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         StateDirectoryUser.class.getName(),
-                        directory.toString())
+                        directory.toString(),
+                        action)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }

@@ -1,21 +1,54 @@
 package io.unibus.client;
 
+import io.unibus.protocol.RoomId;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
-/** A process that uses a state directory until its input ends, and prints whether it could open it. */
+/** Another process that uses a state directory. Prints one line, and holds what it has until its input ends. */
 final class StateDirectoryUser {
+    static final RoomId ROOM = new RoomId("build-room");
+    static final int JOINS = 30;
+
     private StateDirectoryUser() {}
 
+    /** Runs with a directory and one of {@code lock-whole}, {@code read} and {@code join}. */
     public static void main(String[] arguments) throws IOException {
-        try (StateDirectory state = StateDirectory.open(Path.of(arguments[0]), Duration.ZERO)) {
-            System.out.println("opened " + (state.pins() != null));
-            while (System.in.read() >= 0) {
-                // waits for the end
+        Path directory = Path.of(arguments[0]);
+        if (arguments[1].equals("lock-whole")) { // as version 0.1 does
+            try (FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.WRITE)) {
+                report("locked " + (lock.tryLock() != null));
+            }
+            return;
+        }
+        try (StateDirectory state = StateDirectory.open(directory, Duration.ZERO)) {
+            if (arguments[1].equals("join")) {
+                System.out.println("joining");
+                joinMany(state, "other");
+            } else {
+                try (PositionStore position = state.memory().positions(ROOM, "billing")) {
+                    report("reading from " + position.read());
+                }
             }
         } catch (StateDirectoryException e) {
             System.out.println(e.getMessage());
         }
+    }
+
+    /** Joins rooms whose ids begin with a prefix, and changes the file in both ways that there are. */
+    static void joinMany(StateDirectory state, String prefix) {
+        for (int i = 0; i < JOINS; i++) {
+            state.memory().join(new RoomId(prefix + "-left"));
+            state.memory().join(new RoomId(prefix + "-" + i));
+            state.memory().leave(new RoomId(prefix + "-left"));
+        }
+    }
+
+    private static void report(String line) throws IOException {
+        System.out.println(line);
+        System.in.transferTo(OutputStream.nullOutputStream());
     }
 }
