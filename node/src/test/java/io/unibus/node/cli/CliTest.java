@@ -307,8 +307,12 @@ class CliTest {
             assertThat(result.exitCode()).isEqualTo(69);
             assertThat(result.err()).contains("no node runs in " + nowhere);
         }
-        Result both = run("status", "--data-dir", nowhere, "--url", "http://127.0.0.1:1");
+        Result both = run("room", "list", "--identity", seed, "--data-dir", nowhere, "--url", "http://127.0.0.1:1");
         assertThat(both.exitCode()).isEqualTo(2);
+        assertThat(run("status", "--data-dir", nowhere, "--url", "http://127.0.0.1:1")
+                        .err())
+                .as("status takes both, as in version 0.0")
+                .contains("cannot connect to http://127.0.0.1:1");
         assertThat(run("status", "--url", "http://127.0.0.1:1", "-v").err()).contains("asking http://127.0.0.1:1\n");
     }
 
