@@ -7,6 +7,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.frame.MessageType;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -54,15 +55,41 @@ public final class ArgumentConverters {
         }
     }
 
-    public static final class ToStartPosition implements ITypeConverter<From> {
+    public static final class ToStartPosition implements ITypeConverter<StartPosition> {
         @Override
-        public From convert(String text) {
-            return switch (text) {
-                case "now" -> From.now();
-                case "saved" -> From.saved("listen");
-                case "all" -> From.beginning();
-                default -> From.ago(parseAge(text, "now, saved, all, or an age like 45s, 30m, 1h or 7d"));
-            };
+        public StartPosition convert(String text) {
+            return text.equals("saved") ? StartPosition.SAVED : parseStart(text, "now, saved, all");
+        }
+    }
+
+    public static final class ToCount implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            if (!text.matches("0*[1-9]\\d{0,17}")) {
+                throw new TypeConversionException("it must be a whole number from 1, not '" + text + "'");
+            }
+            return Long.valueOf(text);
+        }
+    }
+
+    /** Takes a number without a unit for seconds. */
+    public static final class ToTimeout implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            Duration timeout = text.matches("\\d{1,9}")
+                    ? Duration.ofSeconds(Long.parseLong(text))
+                    : parseAge(text, "a time like 30s, 5m or 1h");
+            if (timeout.isZero()) {
+                throw new TypeConversionException("it must be at least 1s; leave it out for no limit");
+            }
+            return timeout;
+        }
+    }
+
+    public static final class ToMessageType implements ITypeConverter<MessageType> {
+        @Override
+        public MessageType convert(String text) {
+            return convertOrRefuse(() -> new MessageType(text));
         }
     }
 
@@ -117,6 +144,15 @@ public final class ArgumentConverters {
         private static boolean isBusScheme(@Nullable String scheme) {
             return "nats".equals(scheme) || "tls".equals(scheme);
         }
+    }
+
+    private static StartPosition parseStart(String text, String words) {
+        return switch (text) {
+            case "now" -> StartPosition.NOW;
+            case "all" -> StartPosition.ALL;
+            default ->
+                new StartPosition(From.ago(parseAge(text, words + ", or an age like 45s, 30m, 1h or 7d")), false);
+        };
     }
 
     private static Duration parseAge(String text, String expected) {

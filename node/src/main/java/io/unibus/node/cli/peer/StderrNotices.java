@@ -11,20 +11,29 @@ import io.unibus.node.host.FatalException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import java.io.PrintWriter;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** Prints the events of a client other than messages, such as refused frames, on standard error. */
 final class StderrNotices implements ClientListener {
     private final PrintWriter err;
-    private volatile BiConsumer<RoomId, RuntimeException> onEnd = (room, reason) -> {};
+    private volatile BiConsumer<RoomId, RuntimeException> onEnd =
+            (room, reason) -> tell(String.valueOf(reason.getMessage()));
+    private volatile Predicate<String> isNew = event -> true;
 
     StderrNotices(PrintWriter err) {
         this.err = err;
     }
 
-    /** Calls a handler when a room is no longer used, with the reason. */
+    /** Calls a handler when a room is no longer used, instead of printing the reason. */
     void onEnd(BiConsumer<RoomId, RuntimeException> handler) {
         onEnd = handler;
+    }
+
+    /** Prints no line twice from now on, for a command that reads the same frames twice. */
+    void skipRepeats() {
+        isNew = ConcurrentHashMap.<String>newKeySet()::add;
     }
 
     @Override
@@ -42,15 +51,13 @@ final class StderrNotices implements ClientListener {
         if (reason instanceof ProblemException problem && problem.hasCode("link-does-not-match")) {
             return; // a room without a chain: if it is that of the command, the command fails with this reason
         }
-        tell(reason.getMessage());
         onEnd.accept(room, reason);
     }
 
     @Override
     public void onRoomLeft(RoomId room) {
-        String reason = "you are not a member of room " + room + " any more";
-        tell(reason);
-        onEnd.accept(room, new FatalException(ExitCode.UNEXPECTED, reason));
+        onEnd.accept(
+                room, new FatalException(ExitCode.UNEXPECTED, "you are not a member of room " + room + " any more"));
     }
 
     @Override
@@ -70,8 +77,11 @@ final class StderrNotices implements ClientListener {
     @Override
     public void onConnected(String server) {}
 
-    private void tell(String event) {
-        err.println("unibus: " + PrintableText.of(event));
-        err.flush();
+    /** Prints a line. */
+    void tell(String event) {
+        if (isNew.test(event)) {
+            err.println("unibus: " + PrintableText.of(event));
+            err.flush();
+        }
     }
 }

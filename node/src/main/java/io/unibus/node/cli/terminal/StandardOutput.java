@@ -6,6 +6,13 @@ import java.nio.file.Path;
 
 /** The standard output of this process, which may fail without an exception. */
 public final class StandardOutput {
+    static final Path PATH = Path.of("/proc/self/fd/1");
+
+    /** The bits of a file's mode that give its type, and their value for a pipe: inode(7). */
+    private static final int TYPE_BITS = 0xF000;
+
+    private static final int PIPE = 0x1000;
+
     private StandardOutput() {}
 
     /** Returns whether standard output has failed, as on a full disk, and reports it on standard error if so. */
@@ -20,9 +27,9 @@ public final class StandardOutput {
     }
 
     /** Returns whether standard output is a pipe, which fails only when its reader has enough, as {@code head} does. */
-    private static boolean isPipe() {
+    static boolean isPipe() {
         try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/1")).toString().startsWith("pipe:");
+            return ((int) Files.getAttribute(PATH, "unix:mode") & TYPE_BITS) == PIPE;
         } catch (IOException e) {
             return false;
         }

@@ -12,6 +12,28 @@ final class PrintableTextTest {
     }
 
     @Test
+    void emojiAndPersianKeepTheirJoiners() {
+        String family = Character.toString(0x1F468) + "\u200d" + Character.toString(0x1F467);
+        String persian = "\u0645\u06cc\u200c\u062e\u0648\u0627\u0647\u0645 PDF\u200c\u0647\u0627";
+        String scotland = new String(new int[] {0x1F3F4, 0xE0067, 0xE0062, 0xE0073, 0xE0063, 0xE0074, 0xE007F}, 0, 7);
+        String all = family + persian + scotland + Character.toString(0x1FAE0);
+        assertThat(PrintableText.of(all)).isEqualTo(all);
+        assertThat(DisplayWidth.of("\u06cc\u200c\u062e")).isEqualTo(2);
+    }
+
+    @Test
+    void joinersAndTagsThatOnlyHideAreEscapes() {
+        assertThat(PrintableText.of("ad\u200d\u200cmin")).isEqualTo("ad\\u200d\\u200cmin");
+        assertThat(PrintableText.of("a" + Character.toString(0xE0067))).isEqualTo("a\\ue0067");
+    }
+
+    @Test
+    void bytesThatAreNoUtf8AreEscapes() {
+        assertThat(PrintableText.of(new byte[] {'K', -10, '\n', -61, -74, -30, -126}))
+                .isEqualTo("K\\xf6\\n\u00f6\\xe2\\x82");
+    }
+
+    @Test
     void aMessageIsOneLine() {
         assertThat(PrintableText.of("one\ntwo\r\nthree\u2028four")).isEqualTo("one\\ntwo\\r\\nthree\\u2028four");
     }
