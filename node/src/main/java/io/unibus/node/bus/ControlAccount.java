@@ -71,6 +71,8 @@ public final class ControlAccount implements AutoCloseable {
         LastError error = new LastError();
         Options.Builder options = Options.builder()
                 .server(url)
+                .hostnameResolveMode(
+                        Options.HostnameResolveMode.HappyEyeballs) // or TLS checks the address, not the name
                 .connectionName("unibus command")
                 .authHandler(new KeyLogin(user))
                 .connectionTimeout(LOGIN_LIMIT)
