@@ -11,6 +11,7 @@ public abstract sealed class ClientException extends RuntimeException
                 MessageDroppedException,
                 OutboxFullException,
                 OutcomeUnknownException,
+                OutdatedLibraryException,
                 ProblemException,
                 RevokedException,
                 RoomForgedException,

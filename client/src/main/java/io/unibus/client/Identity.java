@@ -27,8 +27,13 @@ public final class Identity {
     private final Endpoint endpoint;
 
     private Identity(byte[] seed) {
-        this.privateKey = new Ed25519PrivateKeyParameters(seed);
-        this.endpoint = Endpoint.ofPublicKey(privateKey.generatePublicKey().getEncoded());
+        try {
+            this.privateKey = new Ed25519PrivateKeyParameters(seed);
+            this.endpoint = Endpoint.ofPublicKey(privateKey.generatePublicKey().getEncoded());
+        } catch (LinkageError | SecurityException e) { // an identity is made before a client connects
+            RequiredLibrary.BOUNCY_CASTLE.require();
+            throw e;
+        }
     }
 
     /** Generates a new identity in memory only. */
@@ -88,7 +93,9 @@ public final class Identity {
         byte[] seed = privateKey.getEncoded();
         byte[] hash = sha512(seed);
         byte[] scalar = Arrays.copyOf(hash, X25519.SCALAR_SIZE);
-        X25519.clampPrivateKey(scalar);
+        scalar[0] &= (byte) 0xf8;
+        scalar[scalar.length - 1] &= 0x7f;
+        scalar[scalar.length - 1] |= 0x40;
         Arrays.fill(seed, (byte) 0);
         Arrays.fill(hash, (byte) 0);
         return scalar;

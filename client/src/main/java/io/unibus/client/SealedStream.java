@@ -8,8 +8,6 @@ import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.bouncycastle.crypto.InvalidCipherTextException;
-import org.bouncycastle.crypto.hpke.HPKEContext;
-import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
 
 /**
  * A stream of any length sealed to one endpoint: the line {@value #MAGIC}, the 32 bytes of HPKE's encapsulated key, and
@@ -39,11 +37,9 @@ public final class SealedStream {
      * @throws SealingException when the recipient's key is not a valid Ed25519 public key
      */
     public static OutputStream seal(OutputStream out, Endpoint recipient) throws IOException {
-        var hpke = Hpke.suite();
-        HPKEContextWithEncapsulation context =
-                hpke.setupBaseS(hpke.deserializePublicKey(RoomSecret.x25519PublicKey(recipient)), info(recipient));
+        Hpke.Context context = Hpke.sender(RoomSecret.x25519PublicKey(recipient), info(recipient));
         out.write(MAGIC.getBytes(StandardCharsets.US_ASCII));
-        out.write(context.getEncapsulation());
+        out.write(context.encapsulated());
         return new EncryptingOutput(out, context);
     }
 
@@ -58,12 +54,12 @@ public final class SealedStream {
                 || encapsulated.length != ENCAPSULATED_BYTES) {
             throw new SealingException("it is not encrypted, or it is truncated");
         }
-        var hpke = Hpke.suite();
         byte[] privateKey = recipient.x25519PrivateKey();
         try {
-            var pair = hpke.deserializePrivateKey(privateKey, RoomSecret.x25519PublicKey(recipient.endpoint()));
-            return new DecryptingInput(in, hpke.setupBaseR(encapsulated, pair, info(recipient.endpoint())));
-        } catch (IllegalStateException e) { // a point of low order, see Hpke
+            byte[] publicKey = RoomSecret.x25519PublicKey(recipient.endpoint());
+            return new DecryptingInput(
+                    in, Hpke.recipient(privateKey, publicKey, info(recipient.endpoint()), encapsulated));
+        } catch (InvalidCipherTextException e) {
             throw new SealingException("it was damaged on its way: its key is not valid", e);
         } finally {
             Arrays.fill(privateKey, (byte) 0);
@@ -79,12 +75,12 @@ public final class SealedStream {
 
     private static final class EncryptingOutput extends OutputStream {
         private final OutputStream out;
-        private final HPKEContext context;
+        private final Hpke.Context context;
         private final byte[] chunk = new byte[CHUNK];
         private int length;
         private boolean closed;
 
-        EncryptingOutput(OutputStream out, HPKEContext context) {
+        EncryptingOutput(OutputStream out, Hpke.Context context) {
             this.out = out;
             this.context = context;
         }
@@ -118,23 +114,19 @@ public final class SealedStream {
         }
 
         private void seal(byte[] associatedData) throws IOException {
-            try {
-                out.write(context.seal(associatedData, Arrays.copyOf(chunk, length)));
-                length = 0;
-            } catch (InvalidCipherTextException e) {
-                throw new IllegalStateException("encryption cannot fail on its input", e);
-            }
+            out.write(context.seal(associatedData, Arrays.copyOf(chunk, length)));
+            length = 0;
         }
     }
 
     private static final class DecryptingInput extends InputStream {
         private final PushbackInputStream in;
-        private final HPKEContext context;
+        private final Hpke.Context context;
         private byte[] chunk = {};
         private int next;
         private boolean wasLast;
 
-        DecryptingInput(InputStream in, HPKEContext context) {
+        DecryptingInput(InputStream in, Hpke.Context context) {
             this.in = new PushbackInputStream(in);
             this.context = context;
         }

@@ -83,6 +83,15 @@ public final class UnibusClientBuilder {
     }
 
     /**
+     * Trusts only the authorities in a PEM file, as {@code unibus ca} prints it, over HTTP and on the bus.
+     *
+     * @throws io.unibus.protocol.MalformedException when the file cannot be read or holds no certificate
+     */
+    public UnibusClientBuilder trust(Path authorities) {
+        return trust(AuthorityFile.trust(authorities));
+    }
+
+    /**
      * Sets the executor for handlers. It must accept each task without waiting, and run it on another thread than the
      * one that calls it. The caller shuts it down after closing the client.
      */
@@ -116,6 +125,7 @@ public final class UnibusClientBuilder {
      *     applies
      */
     public UnibusClient connect() {
+        RequiredLibrary.requireAll();
         Identity known = identity;
         if (known == null) {
             throw new IllegalStateException("an identity is missing: set one");

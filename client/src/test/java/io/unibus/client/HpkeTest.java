@@ -3,6 +3,7 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import java.util.Arrays;
 import java.util.HexFormat;
 import org.bouncycastle.crypto.AsymmetricCipherKeyPair;
 import org.bouncycastle.crypto.InvalidCipherTextException;
@@ -23,9 +24,14 @@ final class HpkeTest {
     private static final byte[] CIPHERTEXT =
             hex("1c5250d8034ec2b784ba2cfd69dbdb8af406cfe3ff938e131f0def8c8b60b4db" + "21993c62ce81883d2dd1b51a28");
 
+    /** Returns BouncyCastle's own implementation of the suite, to compare with. */
+    static HPKE reference() {
+        return new HPKE(HPKE.mode_base, HPKE.kem_X25519_SHA256, HPKE.kdf_HKDF_SHA256, HPKE.aead_CHACHA20_POLY1305);
+    }
+
     @Test
-    void theSuiteSealsAsTheRfcDoes() throws InvalidCipherTextException {
-        HPKE hpke = Hpke.suite();
+    void theReferenceSealsAsTheRfcDoes() throws InvalidCipherTextException {
+        HPKE hpke = reference();
         AsymmetricCipherKeyPair ephemeral = hpke.deserializePrivateKey(EPHEMERAL_PRIVATE, ENCAPSULATED);
 
         HPKEContextWithEncapsulation sender = hpke.setupBaseS(hpke.deserializePublicKey(PUBLIC), INFO, ephemeral);
@@ -35,13 +41,27 @@ final class HpkeTest {
     }
 
     @Test
-    void theSuiteOpensWhatTheRfcSealed() throws InvalidCipherTextException {
-        HPKE hpke = Hpke.suite();
+    void whatTheRfcSealedOpens() throws InvalidCipherTextException {
+        assertThat(Hpke.recipient(PRIVATE, PUBLIC, INFO, ENCAPSULATED).open(ASSOCIATED, CIPHERTEXT))
+                .isEqualTo(PLAINTEXT);
+    }
 
-        byte[] opened = hpke.setupBaseR(ENCAPSULATED, hpke.deserializePrivateKey(PRIVATE, PUBLIC), INFO)
-                .open(ASSOCIATED, CIPHERTEXT);
+    @Test
+    void sequenceOfMessagesIsThatOfTheReference() throws InvalidCipherTextException {
+        HPKE hpke = reference();
+        Hpke.Context sender = Hpke.sender(PUBLIC, INFO);
+        var theirRecipient = hpke.setupBaseR(sender.encapsulated(), hpke.deserializePrivateKey(PRIVATE, PUBLIC), INFO);
+        var theirSender = hpke.setupBaseS(hpke.deserializePublicKey(PUBLIC), INFO);
+        Hpke.Context recipient = Hpke.recipient(PRIVATE, PUBLIC, INFO, theirSender.getEncapsulation());
 
-        assertThat(opened).isEqualTo(PLAINTEXT);
+        for (int length = 0; length < 300; length++) { // beyond the first byte of the sequence number
+            byte[] message = Arrays.copyOf(PLAINTEXT, length);
+            assertThat(theirRecipient.open(ASSOCIATED, sender.seal(ASSOCIATED, message)))
+                    .isEqualTo(message);
+            assertThat(recipient.open(ASSOCIATED, theirSender.seal(ASSOCIATED, message)))
+                    .isEqualTo(message);
+        }
+        assertThat(Hpke.sender(PUBLIC, INFO).encapsulated()).isNotEqualTo(sender.encapsulated());
     }
 
     @Test

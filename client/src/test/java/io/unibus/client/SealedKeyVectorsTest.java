@@ -191,7 +191,7 @@ final class SealedKeyVectorsTest {
 
     /** Seals with a given ephemeral key, as {@link RoomSecret#seal} does with a random one. */
     private static Sealed seal(String what, KeyBinding binding) {
-        HPKE hpke = Hpke.suite();
+        HPKE hpke = HpkeTest.reference();
         byte[] ephemeral = ephemeralKey(what);
         byte[] encapsulated = new byte[X25519.POINT_SIZE];
         X25519.scalarMultBase(ephemeral, 0, encapsulated, 0);

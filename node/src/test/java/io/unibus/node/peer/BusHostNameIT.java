@@ -2,6 +2,7 @@ package io.unibus.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
@@ -11,10 +12,12 @@ import io.unibus.client.FilteredDataPort;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.Node;
+import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.tls.TestAuthority;
+import io.unibus.node.tls.TrustedCa;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -25,6 +28,7 @@ import java.security.SecureRandom;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -63,6 +67,16 @@ final class BusHostNameIT {
                 .connect()) {
             assertThat(client.createRoom().publish("hello")).succeedsWithin(Duration.ofSeconds(20));
         }
+    }
+
+    @Test
+    void commandLogsInByANameOfTheCertificate() throws IOException {
+        String url = start().replaceFirst(".* nats=(\\S+) .*", "$1");
+        Optional<SSLContext> trust = Optional.of(TrustedCa.contextOf(authority()));
+
+        assertThatNoException()
+                .isThrownBy(() -> ControlAccount.logInTrusting(url, directory.resolve("data/cluster.key"), trust)
+                        .close());
     }
 
     @Test

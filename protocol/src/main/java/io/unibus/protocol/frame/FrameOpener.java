@@ -2,7 +2,6 @@ package io.unibus.protocol.frame;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
-import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +18,8 @@ public final class FrameOpener implements AutoCloseable {
     private final FrameKey key;
     private final byte[] associatedData;
     private final FrameCipher cipher;
-    /** The sender's decoded public key; null until a frame was decrypted, and when the key is invalid. */
-    private Ed25519.@Nullable PublicPoint senderPoint;
+    /** The sender's public key; null until a frame was decrypted, and when the key is invalid. */
+    private @Nullable SenderKey senderKey;
 
     private boolean senderChecked;
 
@@ -60,27 +59,26 @@ public final class FrameOpener implements AutoCloseable {
         return new OpenedFrame(header, MessageCodec.decode(opened, SealedFrame.SIGNATURE_BYTES));
     }
 
-    /** Verifies pure Ed25519 (RFC 8032, section 5.1.7). */
     private boolean isSigned(byte[] frame, byte[] opened) {
-        Ed25519.PublicPoint point = senderPoint();
-        if (point == null) {
+        SenderKey signer = senderKey();
+        if (signer == null) {
             return false;
         }
         byte[] digest = cipher.digest(associatedData, frame, opened, SealedFrame.SIGNATURE_BYTES, opened.length);
         byte[] text = FrameTexts.signed(digest);
-        return Ed25519.verify(opened, 0, point, text, 0, text.length);
+        return signer.hasSigned(text, opened);
     }
 
     /**
-     * Returns the sender's public key, or null when it is invalid: anybody could sign for a point of small order.
-     * Checked only after a frame was decrypted, since the check costs more than a failed decryption.
+     * Returns the sender's public key, or null when it is invalid. Checked only after a frame was decrypted,
+     * since the check costs more than a failed decryption.
      */
-    private Ed25519.@Nullable PublicPoint senderPoint() {
+    private @Nullable SenderKey senderKey() {
         if (!senderChecked) {
-            senderPoint = Ed25519.validatePublicKeyFullExport(sender.publicKey(), 0);
+            senderKey = SenderKey.of(sender).orElse(null);
             senderChecked = true;
         }
-        return senderPoint;
+        return senderKey;
     }
 
     /** Wipes the key. */

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 
 /** A command that sends signed HTTP requests to a node, with the identity of a peer. */
 public abstract class PeerCommand extends BaseCommand {
-    /** Longest wait for another command that uses the same state directory. */
+    /** Longest wait for a command of version 0.1 that uses the same state directory. */
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
 
     @Mixin

@@ -1,0 +1,63 @@
+package io.unibus.protocol.frame;
+
+import io.unibus.protocol.Endpoint;
+import java.util.Optional;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
+
+/** The valid Ed25519 public key of a sender, for verifying many signatures. Immutable. */
+abstract class SenderKey {
+    /** Whether BouncyCastle can keep a key decoded, which saves time for each frame; it can since version 1.73. */
+    private static final boolean KEEPS_POINTS = keepsPoints();
+
+    /** Returns the key; empty when it is invalid: anybody could sign for a point of small order. */
+    static Optional<SenderKey> of(Endpoint sender) {
+        return KEEPS_POINTS ? Decoded.validate(sender.publicKey()) : Encoded.validate(sender.publicKey());
+    }
+
+    /** Verifies pure Ed25519 (RFC 8032, section 5.1.7) with the first 64 bytes of {@code signature}. */
+    abstract boolean hasSigned(byte[] text, byte[] signature);
+
+    private static boolean keepsPoints() {
+        try {
+            var unused = Ed25519.class.getMethod("validatePublicKeyFullExport", byte[].class, int.class);
+            return true;
+        } catch (NoSuchMethodException e) {
+            return false;
+        }
+    }
+
+    private static final class Decoded extends SenderKey {
+        private final Ed25519.PublicPoint point;
+
+        private Decoded(Ed25519.PublicPoint point) {
+            this.point = point;
+        }
+
+        static Optional<SenderKey> validate(byte[] key) {
+            return Optional.ofNullable(Ed25519.validatePublicKeyFullExport(key, 0))
+                    .map(Decoded::new);
+        }
+
+        @Override
+        boolean hasSigned(byte[] text, byte[] signature) {
+            return Ed25519.verify(signature, 0, point, text, 0, text.length);
+        }
+    }
+
+    private static final class Encoded extends SenderKey {
+        private final byte[] key;
+
+        private Encoded(byte[] key) {
+            this.key = key;
+        }
+
+        static Optional<SenderKey> validate(byte[] key) {
+            return Ed25519.validatePublicKeyFull(key, 0) ? Optional.of(new Encoded(key)) : Optional.empty();
+        }
+
+        @Override
+        boolean hasSigned(byte[] text, byte[] signature) {
+            return Ed25519.verify(signature, 0, key, 0, text, 0, text.length);
+        }
+    }
+}
