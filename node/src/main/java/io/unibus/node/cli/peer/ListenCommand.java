@@ -9,6 +9,7 @@ import io.unibus.node.cli.options.PeerCommand;
 import io.unibus.node.cli.options.StartPosition;
 import io.unibus.node.cli.peer.MessagePrinter.End;
 import io.unibus.node.cli.terminal.PipeWatcher;
+import io.unibus.node.cli.terminal.StandardOutput;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.protocol.RoomId;
@@ -191,7 +192,8 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
         if (reason == End.OUTPUT_CLOSED) {
-            exitCode = ExitCode.UNEXPECTED; // without a message: a reader such as head has all that it wants
+            StandardOutput.reportLoss();
+            exitCode = ExitCode.UNEXPECTED;
         } else if (reason == End.TIMED_OUT && (untilEnd || count != null)) {
             throw new FatalException(
                     ExitCode.TRY_AGAIN,

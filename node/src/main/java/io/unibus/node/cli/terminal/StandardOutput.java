@@ -18,12 +18,19 @@ public final class StandardOutput {
     /** Returns whether standard output has failed, as on a full disk, and reports it on standard error if so. */
     public static boolean isLost() {
         boolean lost = System.out.checkError();
-        if (lost && !isPipe()) {
+        if (lost) {
+            reportLoss();
+        }
+        return lost;
+    }
+
+    /** Reports that the output is incomplete, unless it goes into a pipe. */
+    public static void reportLoss() {
+        if (!isPipe()) {
             System.err.println(
                     "unibus: cannot write to standard output, so the output is incomplete: check where it goes,"
                             + " and whether there is space");
         }
-        return lost;
     }
 
     /** Returns whether standard output is a pipe, which fails only when its reader has enough, as {@code head} does. */

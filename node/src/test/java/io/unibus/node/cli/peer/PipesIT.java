@@ -12,9 +12,11 @@ import io.unibus.protocol.frame.FrameMessage;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -152,7 +154,7 @@ final class PipesIT {
     void severalRoomsAreHeardUntilTheLastIsLost() throws Exception {
         room("north", "");
         room("south", "");
-        Process listener = listener("north south north");
+        Process listener = listener("north south north", Redirect.PIPE);
         BufferedReader out = listener.inputReader(UTF_8);
 
         succeeded(send("north cold", ""));
@@ -173,7 +175,7 @@ final class PipesIT {
     @Test
     void listenEndsWithItsReaderInAQuietRoom() throws Exception {
         room("head", "");
-        Process listener = listener("head");
+        Process listener = listener("head", Redirect.PIPE);
         succeeded(send("head only", ""));
         assertThat(listener.inputReader(UTF_8).readLine()).isEqualTo("Alice: only");
 
@@ -184,8 +186,21 @@ final class PipesIT {
         assertThat(listener.errorReader(UTF_8).lines()).isEmpty();
     }
 
+    @Test
+    void messageThatAFullDiskRefusesIsReportedAndComesAgain() throws Exception {
+        room("full", "--history 1h");
+        assertThat(listen("--from saved --until-end full")).isEmpty();
+        succeeded(send("full one", ""));
+
+        Process listener = listener("--from saved full", Redirect.to(new File("/dev/full")));
+
+        assertThat(listener.waitFor()).isEqualTo(1);
+        assertThat(listener.errorReader(UTF_8).readLine()).contains("cannot write to standard output");
+        assertThat(listen("--from saved --until-end full")).isEqualTo("Alice: one\n");
+    }
+
     /** Starts a process, and returns it when it listens. */
-    private Process listener(String arguments) throws IOException {
+    private Process listener(String arguments, Redirect output) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -193,7 +208,7 @@ final class PipesIT {
                 System.getProperty("java.class.path"),
                 "io.unibus.node.cli.Main"));
         command.addAll(words("bob", "listen " + arguments));
-        Process process = new ProcessBuilder(command).start();
+        Process process = new ProcessBuilder(command).redirectOutput(output).start();
         processes.add(process);
         assertThat(process.errorReader(UTF_8).readLine()).startsWith("listening to ");
         return process;
