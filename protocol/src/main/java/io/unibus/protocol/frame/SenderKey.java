@@ -6,7 +6,7 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /** The valid Ed25519 public key of a sender, for verifying many signatures. Immutable. */
 abstract class SenderKey {
-    /** Whether BouncyCastle can keep a key decoded, which saves time for each frame; it can since version 1.73. */
+    /** True if BouncyCastle can keep a key decoded, as newer versions do. That saves time for each frame. */
     private static final boolean KEEPS_POINTS = keepsPoints();
 
     /** Returns the key; empty when it is invalid: anybody could sign for a point of small order. */
