@@ -22,34 +22,30 @@ import java.util.function.Consumer;
  * {@link UnibusClient} is closed or the identity is no longer a member.
  */
 public final class BusRoom {
-    private static final Duration REMOVAL_CONFIRMATION_LIMIT = Duration.ofSeconds(2);
-    private static final Duration RECENT_ACTIVITY = Duration.ofSeconds(10);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-
-    private final RoomChannel channel;
+    private final JoinedRoom room;
     private final Rooms rooms;
 
-    BusRoom(RoomChannel channel, Rooms rooms) {
-        this.channel = channel;
+    BusRoom(JoinedRoom room, Rooms rooms) {
+        this.room = room;
         this.rooms = rooms;
     }
 
     public RoomId id() {
-        return channel.id();
+        return info().roomId();
     }
 
     public Subject subject() {
-        return channel.room().subject();
+        return info().subject();
     }
 
     /** Returns the room's properties and one's own role as they were when the room was joined. */
     public RoomRef info() {
-        return channel.room();
+        return room.ref();
     }
 
     /** Publishes text, like {@link #publish(MessageType, byte[])}. */
     public CompletableFuture<Receipt> publish(String text) {
-        return channel.publish(FrameMessage.ofText(text));
+        return room.messages().publish(FrameMessage.ofText(text));
     }
 
     /**
@@ -58,7 +54,7 @@ public final class BusRoom {
      * are sent, without the type.
      *
      * @param bytes at most 900 KiB; not copied, so they must not change until the receipt is there
-     * @return the receipt, completed on a thread of the client or, if sealing fails, of a publisher: what depends on it
+     * @return the receipt, completed on a thread of the client: what depends on it
      *     must not block, or use the {@code ...Async} methods. Fails with {@link OutcomeUnknownException} when it is
      *     unknown whether the message was sent: when the client is closed meanwhile, or when the connection is lost and
      *     the message cannot be sent again, as in a room without encryption or after some minutes; and with another
@@ -68,13 +64,13 @@ public final class BusRoom {
      * @throws ClientException when the room is no longer used
      */
     public CompletableFuture<Receipt> publish(MessageType type, byte[] bytes) {
-        return channel.publish(FrameMessage.wrap(type, bytes));
+        return room.messages().publish(FrameMessage.wrap(type, bytes));
     }
 
     /**
      * Calls a handler with each new message, in the order in which they arrive. One's own are included: in a room with
      * history when they are stored, in another one just before they are sent, so only the receipt says that the bus has
-     * them. An exception of the handler is reported to {@link ClientListener#onHandlerFailed}, and the next message
+     * them. Whatever the handler throws is reported to {@link ClientListener#onHandlerFailed}, and the next message
      * follows. A slow handler delays only this room.
      */
     public RoomSubscription subscribe(Consumer<RoomMessage> handler) {
@@ -88,7 +84,7 @@ public final class BusRoom {
      * @throws ProblemException {@code room-without-history} when the room has none and the position is not now
      */
     public RoomSubscription subscribe(From from, Consumer<RoomMessage> handler) {
-        return channel.flow().subscribe(from, handler);
+        return new RoomSubscription(room.messages().input().subscribe(from.start(), message -> handler.accept(new RoomMessage(message))));
     }
 
     /**
@@ -98,10 +94,7 @@ public final class BusRoom {
      * @throws UnreachableException when no node answers
      */
     public MessageHistory history(From from) {
-        if (channel.flow() instanceof StoredRoomFlow stored) {
-            return stored.read(from);
-        }
-        throw LiveRoomFlow.withoutHistory(id());
+        return new MessageHistory(room.messages().input().read(from.start()));
     }
 
     /**
@@ -109,7 +102,7 @@ public final class BusRoom {
      * ClientListener#onRefused} as well. A refused frame of a history counts each time that it is read.
      */
     public Map<FrameRefusal, Long> refusals() {
-        return channel.refusals();
+        return room.messages().refusals();
     }
 
     /** Adds a member; see {@link Rooms#invite(RoomId, Endpoint, MemberRole, Optional)}. */
@@ -129,7 +122,7 @@ public final class BusRoom {
     /** Adds a member; see {@link Rooms#invite(RoomId, Endpoint, MemberRole, Optional)}. */
     public Member invite(Endpoint endpoint, MemberRole role, Optional<MemberName> name) {
         Member member = rooms.invite(id(), endpoint, role, name);
-        channel.refresh();
+        room.refresh();
         return member;
     }
 
@@ -141,49 +134,18 @@ public final class BusRoom {
      * @return the recently active members that have not confirmed the removal
      */
     public Set<Endpoint> remove(Endpoint endpoint) {
-        rooms.remove(id(), endpoint);
-        if (endpoint.equals(rooms.changes().self())) {
-            return Set.of(); // this identity has left
-        }
-        fetchNewKey();
-        Optional<VerifiedChain> chain = rooms.chains().known(id());
-        if (chain.isEmpty()) {
+        Endpoint self = rooms.changes().self();
+        if (endpoint.equals(self)) {
+            rooms.remove(id(), endpoint); // this identity leaves
             return Set.of();
         }
-        Set<Endpoint> others = new TreeSet<>(chain.get().state().members().keySet());
-        others.remove(rooms.changes().self());
-        long number = chain.get().head().number();
-        long deadline = System.nanoTime() + REMOVAL_CONFIRMATION_LIMIT.toNanos();
-        Set<Endpoint> unconfirmed =
-                channel.codec().sightings().outdated(others, number, RECENT_ACTIVITY, System.nanoTime());
-        while (!unconfirmed.isEmpty() && System.nanoTime() - deadline < 0) {
-            ClientThreads.pause(POLL_INTERVAL);
-            unconfirmed = channel.codec().sightings().outdated(others, number, RECENT_ACTIVITY, System.nanoTime());
-        }
-        return unconfirmed;
+        room.changeKey(() -> rooms.remove(id(), endpoint));
+        return room.awaitConfirmations(self);
     }
 
     /** Replaces the room's key; see {@link Rooms#rekey}. */
     public void rekey() {
-        rooms.rekey(id());
-        fetchNewKey();
-    }
-
-    private void fetchNewKey() {
-        try {
-            channel.codec().advanceTo(channel.codec().fetchLatest());
-        } catch (ClientException e) {
-            if (!(e instanceof UnreachableException)
-                    && !(e instanceof ProblemException problem && problem.isTemporary())) {
-                throw e;
-            }
-            channel.refresh();
-            throw new OutcomeUnknownException(
-                    "room " + id()
-                            + " was rekeyed, but this client cannot fetch the new key now, and uses the old one until it"
-                            + " can: " + e.getMessage(),
-                    e);
-        }
+        room.changeKey(() -> rooms.rekey(id()));
     }
 
     /** Deletes the room for all its members, permanently; see {@link Rooms#delete}. */
@@ -198,6 +160,6 @@ public final class BusRoom {
 
     @Override
     public String toString() {
-        return "BusRoom[" + channel.room() + "]";
+        return "BusRoom[" + room.ref() + "]";
     }
 }

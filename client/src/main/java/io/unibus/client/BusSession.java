@@ -1,239 +1,271 @@
 package io.unibus.client;
 
-import io.nats.client.AuthenticationException;
-import io.unibus.protocol.BusNode;
-import io.unibus.protocol.BusSubjects;
-import io.unibus.protocol.Endpoint;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The session of one identity on the bus, from the first login until it is closed: finds the nodes, maintains the
- * connection, and has the rooms opened after each new connection. Thread-safe; closed by {@link UnibusClient}.
+ * The session of one identity on the bus, from the first login until it is closed: keeps one {@link BusLink}, and on it the
+ * subscriptions. One task connects and subscribes; other threads only note what is to do. Thread-safe.
  */
 final class BusSession implements AutoCloseable {
-    private static final Duration LOGIN_RETRY = Duration.ofMillis(250);
     private static final Duration LOGIN_LIMIT = Duration.ofSeconds(15);
-    private static final Duration GRANT_RETRY = Duration.ofMillis(250);
-    private static final int UNAUTHORIZED = 401;
-    private static final int FORBIDDEN = 403;
+    private static final Duration LONGEST_GRANT_DELAY = Duration.ofSeconds(5);
 
-    private final Endpoint self;
-    private final ControlPlaneClient control;
-    private final BusConnection bus;
-    private final ClientTimer timer;
-    /** Connects again. Has a thread of its own, since other tasks can wait for a node that does not answer over HTTP. */
-    private final ClientTimer reconnecting;
-    /** Opens rooms. Has a thread of its own for the same reason. */
-    private final ClientTimer opening;
+    /**
+     * The number of refused logins in a row that end the start although a node lets this identity in over HTTP. A single one
+     * means nothing: a server that reloads its permissions refuses the logins that are under way.
+     */
+    private static final int MOST_REFUSED_LOGINS = 8;
 
-    private final AtomicBoolean askingForRefusal = new AtomicBoolean();
-    private final ClientListener listener;
-    private final RoomSource rooms;
-    private final Consumer<Throwable> onEnd;
-    private volatile List<BusNode> nodes = List.of();
-
-    /** The rooms that this client subscribes to. */
-    interface RoomSource {
-        List<RoomChannel> channels();
-
-        /** Reconciles the rooms with the node's list. */
-        void update();
+    private enum State {
+        /** There has been no link yet. */
+        STARTING,
+        CONNECTED,
+        RECONNECTING,
+        CLOSED
     }
+
+    private record Subscribed(GrantedSubject subject, RetryBackoff retries) {}
+
+    private final BusLink.Connector connector;
+    private final NodeFinder nodes;
+    private final ClientRuntime runtime;
+    private final ClientListener listener;
+    private final Consumer<Throwable> onEnd;
+    private final SerialTask maintenance;
+    private final SerialTask inquiry;
+    private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
+
+    /** The subjects whose subscription on the link must be made, repeated or ended. */
+    private final Set<String> changed = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> denied = ConcurrentHashMap.newKeySet();
+
+    // Guarded by this session.
+    private State state = State.STARTING;
+    private Optional<BusLink> link = Optional.empty();
+    private Optional<ClientException> startFailure = Optional.empty();
+    private int refusedLogins;
+
+    // Used by the task alone.
+    private final Set<String> unanswered = new HashSet<>();
+    private String lostServer = "";
 
     /** @param onEnd called with the reason when the client cannot continue */
-    BusSession(ClientConfig config, ClientTimer timer, RoomSource rooms, Consumer<Throwable> onEnd) {
-        this.self = config.identity().endpoint();
-        this.control = config.controlPlane();
-        this.timer = timer;
-        this.listener = config.listener();
-        this.rooms = rooms;
+    BusSession(
+            BusLink.Connector connector,
+            NodeFinder nodes,
+            ClientRuntime runtime,
+            ClientListener listener,
+            Consumer<Throwable> onEnd) {
+        this.connector = connector;
+        this.nodes = nodes;
+        this.runtime = runtime;
+        this.listener = listener;
         this.onEnd = onEnd;
-        this.reconnecting = new ClientTimer(1, onEnd);
-        this.opening = new ClientTimer(1, onEnd);
-        this.bus = new BusConnection(
-                this::busUrls,
-                new BusLogin(config.identity(), BusSession::warnOfForeignNonce),
-                BusSubjects.inbox(self),
-                config.tls(),
-                new ConnectionEvents());
-    }
-
-    private static void warnOfForeignNonce() {
-        ClientLog.warn("the bus asked to sign something that is not a nonce, and nothing was signed: do not trust"
-                + " this node, and ask its operator");
-    }
-
-    BusConnection bus() {
-        return bus;
+        this.maintenance = new SerialTask(runtime, ClientRuntime.Work.CONNECTION, this::maintain, onEnd);
+        this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::askWhetherRevoked, onEnd);
     }
 
     /**
-     * Finds the nodes and logs in.
+     * Finds the nodes, logs in, and subscribes to a first subject.
      *
      * @throws UnreachableException when no node answers, or none on the bus
      * @throws RevokedException when this identity is not let in
      */
-    void open() {
-        try {
-            fetchNodes();
-            openBus();
-        } catch (ProblemException e) {
-            throw isRefusal(e) ? new RevokedException(self, e) : e;
-        } catch (AuthenticationException e) {
-            throw new RevokedException(self, e);
-        } catch (IOException e) {
-            throw new UnreachableException(
-                    "cannot connect to the bus at " + busUrls() + " (" + e.getMessage()
-                            + "): check that it can be reached from here, as " + control.preferred() + " can",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UnreachableException("interrupted while connecting to the bus", e);
+    void open(GrantedSubject first) {
+        nodes.fetch();
+        subscribe(first);
+        runtime.await(this::isStartOver, LOGIN_LIMIT);
+        synchronized (this) {
+            if (state == State.STARTING || state == State.CLOSED) {
+                throw startFailure.orElseGet(() -> nodes.explain(new IOException("no answer")));
+            }
         }
-        bus.subscribe(BusSubjects.hints(self), hint -> scheduleUpdate());
     }
 
-    /**
-     * Opens the connection, with retries: a node that cannot decide about a login yet delays it, and a later attempt
-     * finds it decided.
-     */
-    private void openBus() throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + LOGIN_LIMIT.toNanos();
-        while (true) {
-            try {
-                bus.open();
+    private synchronized boolean isStartOver() {
+        return state != State.STARTING || refusedLogins >= MOST_REFUSED_LOGINS;
+    }
+
+    /** Returns the link if the server has answered its first subscriptions, so that no later hint is missed on it. */
+    synchronized Optional<BusLink> link() {
+        return link.filter(current -> state == State.CONNECTED);
+    }
+
+    /** Subscribes to a subject, on this and each later link. */
+    void subscribe(GrantedSubject subject) {
+        subscribed.put(
+                subject.subject(), new Subscribed(subject, new RetryBackoff(LONGEST_GRANT_DELAY, runtime::jitter)));
+        change(subject.subject());
+    }
+
+    /** Ends a subscription, unless another one has taken its subject. */
+    void unsubscribe(GrantedSubject subject) {
+        subscribed.computeIfPresent(
+                subject.subject(), (name, known) -> known.subject().equals(subject) ? null : known);
+        change(subject.subject());
+    }
+
+    private void change(String subject) {
+        changed.add(subject);
+        maintenance.request();
+    }
+
+    /** Connects again if the link was lost without an event, which the NATS library can drop. */
+    void checkLink() {
+        maintenance.request();
+    }
+
+    private void maintain() {
+        Optional<BusLink> current;
+        synchronized (this) {
+            if (state == State.CLOSED) {
                 return;
-            } catch (IOException e) {
-                if (e instanceof AuthenticationException || System.nanoTime() - deadline >= 0) {
-                    throw e;
-                }
-                ClientLog.debug("not logged in to the bus yet: {0}", e.getMessage());
-                Thread.sleep(LOGIN_RETRY.toMillis());
             }
+            current = link;
         }
-    }
-
-    /** Returns whether a node refuses this identity, and not only a request, for example because a clock is wrong. */
-    private static boolean isRefusal(ProblemException e) {
-        return e.status() == FORBIDDEN || (e.status() == UNAUTHORIZED && !e.isTemporary());
-    }
-
-    /** Returns the bus addresses of the nodes, beginning with the node that answers over HTTP. */
-    private List<URI> busUrls() {
-        URI preferred = control.preferred();
-        return nodes.stream()
-                .sorted(Comparator.comparing(node -> !node.http().equals(preferred)))
-                .map(BusNode::nats)
-                .toList();
-    }
-
-    /** Connects again if the connection was lost without an event, which the NATS library can drop. */
-    void checkConnection() {
-        bus.reportLoss();
-    }
-
-    /** Fetches the list of nodes. */
-    void fetchNodes() {
-        nodes = control.nodes();
-        control.addNodes(nodes.stream().map(BusNode::http).toList());
-    }
-
-    /** Schedules a reconciliation of the rooms with the node's list. */
-    void scheduleUpdate() {
-        timer.submit(() -> {
-            try {
-                rooms.update();
-            } catch (ClientException e) {
-                ClientLog.debug("cannot refresh the rooms yet: {0}", e.getMessage());
-            }
-        });
-    }
-
-    /** Schedules the opening of rooms whose subscriptions the bus has not confirmed on this connection. */
-    void scheduleOpen(List<RoomChannel> channels, Duration delay) {
-        opening.after(delay, () -> {
-            try {
-                open(channels);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        });
-    }
-
-    private void open(List<RoomChannel> channels) throws InterruptedException {
-        channels.forEach(RoomChannel::retrySubscription);
-        String generation = bus.generation();
-        if (bus.flush()) { // after which a denied subscription has been reported
-            channels.forEach(channel -> channel.open(generation));
-        } else if (!generation.isEmpty() && bus.generation().equals(generation)) {
-            scheduleOpen(channels, Duration.ZERO); // the server was only slow; otherwise the next connection opens them
+        if (current.isPresent() && !current.get().isOpen()) {
+            lose(current.get());
+            current = Optional.empty();
         }
+        current.or(this::connect).ifPresent(this::renewSubscriptions);
     }
 
-    /** Connects to any of the nodes again, and repeats that until it succeeds or this identity is refused. */
-    private void reconnect() {
+    private void lose(BusLink lost) {
+        boolean wasConnected;
+        synchronized (this) {
+            wasConnected = state == State.CONNECTED;
+            state = wasConnected ? State.RECONNECTING : state;
+            link = Optional.empty();
+        }
+        lost.close();
+        lostServer = lost.server();
+        subscribed.values().forEach(each -> each.subject().disconnected());
+        if (!wasConnected) {
+            throw new UnreachableException("the new connection to the bus was lost at once");
+        }
+        listener.onDisconnected(lost.reasonOfEnd());
+    }
+
+    /** Returns a new link; empty if the session was closed meanwhile. */
+    private Optional<BusLink> connect() {
+        BusLink next;
         try {
-            bus.open();
-            return;
+            next = connector.connect(nodes.buses(lostServer), new LinkEvents());
         } catch (IOException e) {
-            ClientLog.debug("not logged in to the bus yet: {0}", e.getMessage());
+            noteFailure(e);
+            inquiry.request();
+            throw new UnreachableException("not logged in to the bus yet: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return;
+            return Optional.empty();
         }
-        if (askingForRefusal.compareAndSet(false, true)) {
-            timer.submit(this::askWhetherRefused);
+        if (!adopt(next)) {
+            next.close();
+            return Optional.empty();
         }
-        reconnecting.after(LOGIN_RETRY, this::reconnect);
+        unanswered.clear();
+        changed.addAll(subscribed.keySet());
+        return Optional.of(next);
     }
 
-    /**
-     * Asks a node over HTTP for the current nodes, and so also whether this identity is refused for good, which the bus
-     * does not say. If it is, ends the client.
-     */
-    private void askWhetherRefused() {
-        try {
-            fetchNodes();
-        } catch (ProblemException e) {
-            if (isRefusal(e)) {
-                onEnd.accept(new RevokedException(self, e));
-            } else {
-                ClientLog.debug("no node could be asked for the others: {0}", e.getMessage());
+    private void noteFailure(IOException failure) {
+        ClientException explained = nodes.explain(failure);
+        synchronized (this) {
+            if (state == State.STARTING) {
+                startFailure = Optional.of(explained);
+                refusedLogins = explained instanceof RevokedException ? refusedLogins + 1 : 0;
             }
+        }
+    }
+
+    private synchronized boolean adopt(BusLink next) {
+        link = state == State.CLOSED ? link : Optional.of(next);
+        return state != State.CLOSED;
+    }
+
+    private void renewSubscriptions(BusLink current) {
+        for (String subject : List.copyOf(changed)) {
+            changed.remove(subject);
+            denied.remove(subject);
+            if (subscribed.containsKey(subject)) {
+                current.subscribe(subject);
+                unanswered.add(subject);
+            } else {
+                current.unsubscribe(subject);
+            }
+        }
+        if (unanswered.isEmpty()) {
+            return;
+        }
+        if (!current.flush()) {
+            maintenance.request(); // the server is slow, or the link is lost
+            return;
+        }
+        if (enterConnected()) {
+            listener.onConnected(current.server());
+        }
+        for (String subject : unanswered) {
+            Subscribed answered = subscribed.get(subject);
+            if (answered != null && !denied.contains(subject) && !changed.contains(subject)) {
+                answered.retries().reset();
+                answered.subject().granted(current);
+            }
+        }
+        unanswered.clear();
+    }
+
+    private synchronized boolean enterConnected() {
+        boolean isNew = state == State.STARTING || state == State.RECONNECTING;
+        state = isNew ? State.CONNECTED : state;
+        return isNew;
+    }
+
+    /** Asks a node over HTTP for the current nodes, and so whether this identity is refused for good, which the bus does not say. */
+    private void askWhetherRevoked() {
+        try {
+            nodes.fetch();
+        } catch (RevokedException e) {
+            synchronized (this) {
+                startFailure = Optional.of(e);
+            }
+            close();
+            onEnd.accept(e);
         } catch (ClientException e) {
             ClientLog.debug("no node could be asked for the others: {0}", e.getMessage());
-        } finally {
-            askingForRefusal.set(false);
         }
     }
 
-    private final class ConnectionEvents implements BusConnection.Listener {
+    private final class LinkEvents implements BusLink.Events {
         @Override
-        public void connected(String server) {
-            listener.onConnected(server);
-            scheduleOpen(rooms.channels(), Duration.ZERO);
-            scheduleUpdate();
+        public void arrived(BusMessage message) {
+            Subscribed receiver = subscribed.get(message.subject());
+            if (receiver != null) {
+                receiver.subject().arrived(message);
+            }
         }
 
         @Override
-        public void disconnected(String reason) {
-            reconnecting.submit(() -> {
-                listener.onDisconnected(reason);
-                reconnect();
+        public void denied(String subject) {
+            subscribed.forEach((name, each) -> {
+                if ((name.equals(subject) || each.subject().publishesOn(subject)) && denied.add(name)) {
+                    each.subject().denied();
+                    runtime.schedule(each.retries().next(), () -> change(name));
+                }
             });
         }
 
         @Override
-        public void forbidden(String subject) {
-            rooms.channels().stream()
-                    .filter(channel -> channel.forbidden(subject))
-                    .forEach(channel -> scheduleOpen(List.of(channel), GRANT_RETRY));
+        public void lost() {
+            maintenance.request();
         }
 
         @Override
@@ -244,8 +276,12 @@ final class BusSession implements AutoCloseable {
 
     @Override
     public void close() {
-        reconnecting.close();
-        opening.close();
-        bus.close();
+        Optional<BusLink> last;
+        synchronized (this) {
+            state = State.CLOSED;
+            last = link;
+            link = Optional.empty();
+        }
+        last.ifPresent(BusLink::close);
     }
 }

@@ -27,6 +27,14 @@ public interface ClientListener {
         ClientLog.warn("{2} frames of {1} in room {0} are missing", room, sender, frames);
     }
 
+    /**
+     * Handles that messages are lost for a reader: they expired before they were read, the history went back, or the
+     * handlers were too slow.
+     */
+    default void onLoss(MessageLoss loss) {
+        ClientLog.warn("{0}", loss.detail());
+    }
+
     /** Handles what a message handler has thrown. It continues with the next message. */
     default void onHandlerFailed(RoomId room, Throwable failure) {
         ClientLog.warn("a handler of messages of room " + room + " has failed", failure);

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Logs through the Java platform's own logger, so that the client library needs no other. */
 final class ClientLog {
-    private static final System.Logger log = System.getLogger(UnibusClient.class.getName());
+    private static final System.Logger log = System.getLogger("io.unibus.client.UnibusClient");
 
     private ClientLog() {}
 

@@ -201,6 +201,7 @@ public final class ControlPlaneClient {
                 answer.body(),
                 after,
                 position(answer, "Unibus-Through-Sequence"),
+                position(answer, "Unibus-First-Sequence"),
                 position(answer, "Unibus-Last-Sequence"));
     }
 
@@ -307,5 +308,53 @@ public final class ControlPlaneClient {
                             + "): is this a unibus node of the same version?",
                     e);
         }
+    }
+
+    /** Returns this client in the form that the library's machinery uses. */
+    ControlPlane routes() {
+        return new ControlPlaneRoutes();
+    }
+
+    private final class ControlPlaneRoutes implements ControlPlane {
+        @Override
+        public List<BusNode> nodes() {
+            return ControlPlaneClient.this.nodes();
+        }
+
+        @Override
+        public void addNodes(List<URI> urls) {
+            ControlPlaneClient.this.addNodes(urls);
+        }
+
+        @Override
+        public URI preferred() {
+            return ControlPlaneClient.this.preferred();
+        }
+
+        @Override
+        public List<MemberRoom> roomsOf(Endpoint member) {
+            return ControlPlaneClient.this.roomsOf(member);
+        }
+
+        @Override
+        public Room room(RoomId room) {
+            return ControlPlaneClient.this.room(room);
+        }
+
+        @Override
+        public List<Member> members(RoomId room) {
+            return ControlPlaneClient.this.members(room);
+        }
+
+        @Override
+        public RoomLinks links(RoomId room, long from) {
+            return ControlPlaneClient.this.links(room, from);
+        }
+
+        @Override
+        public HistoryPage history(RoomId room, long after, int limit) {
+            return ControlPlaneClient.this.history(room, after, limit);
+        }
+
     }
 }

@@ -5,31 +5,28 @@ import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRules;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Makes frames from the messages in a room's outbox. Used by one thread at a time. */
+/** Makes frames from the messages in a lane's outbox. Used by one thread at a time. */
 final class FrameMaker {
     /** The maximum age at which a frame is sent again, a minute less than that at which receivers refuse it. */
-    private static final Duration MAX_AGE = FrameRules.MAX_CLOCK_DIFFERENCE.minusMinutes(1);
-    /** The same for a frame of an epoch that has ended since. */
-    private static final Duration MAX_AGE_AFTER_REKEY = FrameRules.PREVIOUS_EPOCH_GRACE.minusSeconds(10);
+    static final Duration MAX_AGE = FrameRules.MAX_CLOCK_DIFFERENCE.minusMinutes(1);
 
     private final String subject;
     private final RoomCodec codec;
     private final RoomOutbox outbox;
     private final SentIds ids;
-    private final InstantSource clock;
+    private final ClientRuntime clock;
     private final Runnable wakeSender;
 
     /**
-     * @param subject to which the room's frames are published
+     * @param subject to which the lane's frames are published
      * @param wakeSender called when a frame could not be made, since further messages may wait
      */
     FrameMaker(
-            String subject, RoomCodec codec, RoomOutbox outbox, SentIds ids, InstantSource clock, Runnable wakeSender) {
+            String subject, RoomCodec codec, RoomOutbox outbox, SentIds ids, ClientRuntime clock, Runnable wakeSender) {
         this.subject = subject;
         this.codec = codec;
         this.outbox = outbox;
@@ -38,14 +35,19 @@ final class FrameMaker {
         this.wakeSender = wakeSender;
     }
 
+    /** Returns whether messages wait for a frame. */
+    boolean hasWaiting() {
+        return outbox.hasWaiting();
+    }
+
     /** Returns the next frame; empty when no message waits. Fails the receipts of messages that cannot be sent. */
     Optional<OutgoingFrame> next() {
         return next(ids::next);
     }
 
-    /** Returns the next frame like {@link #next()}, but without a message id, so that it is sent without headers. */
-    Optional<OutgoingFrame> nextWithoutId() {
-        return next(() -> "");
+    /** Returns the next frame for a lane without history. An encrypted one has no id: its session and number identify it. */
+    Optional<OutgoingFrame> nextLive() {
+        return codec.detectsDuplicates() ? next(() -> "") : next();
     }
 
     private Optional<OutgoingFrame> next(Supplier<String> id) {
@@ -58,15 +60,12 @@ final class FrameMaker {
         return make(withNewId ? ids.next() : frame.id(), frame.messages());
     }
 
-    /** Returns whether this client has published a frame with an id lately. */
-    boolean hasMade(String id) {
-        return ids.contains(id);
-    }
-
-    private boolean isRepeatable(Epoch epoch, Instant madeAt) {
-        long rekeys = codec.epoch().number() - epoch.number();
-        Duration maxAge = rekeys == 0 ? MAX_AGE : MAX_AGE_AFTER_REKEY;
-        return codec.detectsDuplicates() && rekeys <= 1 && clock.instant().isBefore(madeAt.plus(maxAge));
+    /** Returns whether a frame may go out again. After a rekey, members who were removed could open it. */
+    private boolean isRepeatable(Epoch epoch, Instant madeAt, long madeNanos) {
+        return codec.detectsDuplicates()
+                && codec.epoch().equals(epoch)
+                && clock.instant().isBefore(madeAt.plus(MAX_AGE))
+                && clock.nanoTime() - madeNanos < MAX_AGE.toNanos();
     }
 
     private Optional<OutgoingFrame> make(String id, List<PendingMessage> messages) {
@@ -75,8 +74,15 @@ final class FrameMaker {
         try {
             Epoch epoch = codec.epoch();
             Instant madeAt = clock.instant();
+            long madeNanos = clock.nanoTime();
             return Optional.of(new OutgoingFrame(
-                    outbox, subject, id, epoch, () -> isRepeatable(epoch, madeAt), codec.encode(contents), messages));
+                    outbox,
+                    subject,
+                    id,
+                    epoch,
+                    () -> isRepeatable(epoch, madeAt, madeNanos),
+                    codec.encode(contents),
+                    messages));
         } catch (RuntimeException e) {
             drop(messages, e);
             return Optional.empty();

@@ -12,28 +12,16 @@ import java.util.regex.Pattern;
 public final class From {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final MessagePosition START = MessagePosition.endOf(0);
-    private static final From NOW = new From(Kind.NOW, START, Duration.ZERO, "", Optional.empty());
+    private static final From NOW = of(ReadStart.Kind.NOW, START, Duration.ZERO);
 
-    /** The ways to specify a position. */
-    enum Kind {
-        NOW,
-        AFTER,
-        AGO,
-        SAVED
+    private final ReadStart start;
+
+    private From(ReadStart start) {
+        this.start = start;
     }
 
-    private final Kind kind;
-    private final MessagePosition after;
-    private final Duration ago;
-    private final String name;
-    private final Optional<Duration> maxAge;
-
-    private From(Kind kind, MessagePosition after, Duration ago, String name, Optional<Duration> maxAge) {
-        this.kind = kind;
-        this.after = after;
-        this.ago = ago;
-        this.name = name;
-        this.maxAge = maxAge;
+    private static From of(ReadStart.Kind kind, MessagePosition after, Duration ago) {
+        return new From(new ReadStart(kind, after, ago, Optional.empty(), Optional.empty()));
     }
 
     /** Begins with the next new message. */
@@ -60,17 +48,17 @@ public final class From {
     }
 
     private static From after(MessagePosition position) {
-        return new From(Kind.AFTER, position, Duration.ZERO, "", Optional.empty());
+        return of(ReadStart.Kind.AFTER, position, Duration.ZERO);
     }
 
     /** Begins with the messages that were stored within this time before now, by the nodes' clocks. */
     public static From ago(Duration time) {
-        return new From(Kind.AGO, START, time.isNegative() ? Duration.ZERO : time, "", Optional.empty());
+        return of(ReadStart.Kind.AGO, START, time.isNegative() ? Duration.ZERO : time);
     }
 
     /**
      * Continues after the last message that was handled under a name, also by an earlier process; the first time,
-     * begins with new messages. A message whose handler was interrupted by the end of the process is delivered again,
+     * begins with new messages, or as {@link #orElse} says. A message whose handler was interrupted by the end of the process is delivered again,
      * with the same {@link RoomMessage#id}.
      *
      * @param name 1 to 64 characters of {@code A-Z a-z 0-9 _ -}; only one reader at a time may use it
@@ -81,42 +69,47 @@ public final class From {
             throw new MalformedException(
                     "name", "the name of a saved position has 1 to 64 characters of A-Z a-z 0-9 _ -");
         }
-        return new From(Kind.SAVED, START, Duration.ZERO, name, Optional.empty());
+        return new From(new ReadStart(ReadStart.Kind.NOW, START, Duration.ZERO, Optional.of(name), Optional.empty()));
+    }
+
+    /**
+     * Returns the same saved position, but its first reader begins elsewhere than now. With {@link #beginning}, a bot gets what
+     * was sent between its invitation and its first start.
+     *
+     * @throws IllegalStateException when this is no {@link #saved} position
+     * @throws IllegalArgumentException when {@code first} is one, or has {@link #notOlderThan}, which belongs on the result
+     */
+    public From orElse(From first) {
+        if (start.savedAs().isEmpty()) {
+            throw new IllegalStateException("only a saved position can be missing: call orElse on From.saved(name)");
+        }
+        ReadStart other = first.start;
+        if (other.savedAs().isPresent() || other.maxAge().isPresent()) {
+            throw new IllegalArgumentException(
+                    "a first start begins now, at the beginning, after a position or some time ago, and not at " + first);
+        }
+        return new From(new ReadStart(other.kind(), other.after(), other.ago(), start.savedAs(), start.maxAge()));
     }
 
     /** Returns the same position, but skips messages that were sent longer ago than this when they are read. */
     public From notOlderThan(Duration age) {
-        return new From(kind, after, ago, name, Optional.of(age));
+        return new From(new ReadStart(start.kind(), start.after(), start.ago(), start.savedAs(), Optional.of(age)));
     }
 
-    Kind kind() {
-        return kind;
-    }
-
-    MessagePosition after() {
-        return after;
-    }
-
-    Duration ago() {
-        return ago;
-    }
-
-    String name() {
-        return name;
-    }
-
-    Optional<Duration> maxAge() {
-        return maxAge;
+    ReadStart start() {
+        return start;
     }
 
     @Override
     public String toString() {
-        String place = switch (kind) {
+        String first = switch (start.kind()) {
             case NOW -> "now";
-            case AFTER -> "after " + after.position();
-            case AGO -> ago + " ago";
-            case SAVED -> "saved " + name;
+            case AFTER -> "after " + start.after().position();
+            case AGO -> start.ago() + " ago";
         };
-        return "From[" + place + maxAge.map(age -> ", not older than " + age).orElse("") + "]";
+        String place = start.savedAs()
+                .map(name -> "saved " + name + (start.kind() == ReadStart.Kind.NOW ? "" : ", or else " + first))
+                .orElse(first);
+        return "From[" + place + start.maxAge().map(age -> ", not older than " + age).orElse("") + "]";
     }
 }

@@ -12,11 +12,7 @@ final class GuardedListener implements ClientListener {
     }
 
     private static void tell(Runnable event) {
-        try {
-            event.run();
-        } catch (RuntimeException e) {
-            ClientLog.warn("the listener has failed", e);
-        }
+        ClientFailures.thrownBy(event).ifPresent(failure -> ClientLog.warn("the listener has failed", failure));
     }
 
     @Override
@@ -27,6 +23,11 @@ final class GuardedListener implements ClientListener {
     @Override
     public void onMissing(RoomId room, Endpoint sender, long frames) {
         tell(() -> listener.onMissing(room, sender, frames));
+    }
+
+    @Override
+    public void onLoss(MessageLoss loss) {
+        tell(() -> listener.onLoss(loss));
     }
 
     @Override

@@ -15,9 +15,10 @@ import java.util.List;
  * @param frames in ascending order of their positions; frames that this member may not read are left out
  * @param through the last position that the page covers; greater than that of its last frame when this member may not
  *     read what follows it
+ * @param first the position of the oldest frame that the history still has; at most 1 if none has expired
  * @param last the last position of the whole history at the time of the request
  */
-record HistoryPage(List<StoredFrame> frames, long through, long last) {
+record HistoryPage(List<StoredFrame> frames, long through, long first, long last) {
 
     HistoryPage {
         frames = List.copyOf(frames);
@@ -28,10 +29,11 @@ record HistoryPage(List<StoredFrame> frames, long through, long last) {
      *
      * @param after the requested start: all positions must be greater
      * @param through the value of the header {@code Unibus-Through-Sequence}
+     * @param first the value of the header {@code Unibus-First-Sequence}
      * @param last the value of the header {@code Unibus-Last-Sequence}
      * @throws UnexpectedAnswerException when they have another form, or are out of order
      */
-    static HistoryPage parse(byte[] records, long after, long through, long last) {
+    static HistoryPage parse(byte[] records, long after, long through, long first, long last) {
         List<StoredFrame> frames = new ArrayList<>();
         ByteBuffer rest = ByteBuffer.wrap(records);
         long before = after;
@@ -43,7 +45,7 @@ record HistoryPage(List<StoredFrame> frames, long through, long last) {
                 }
                 Instant time = Instant.ofEpochMilli(rest.getLong());
                 String id = new String(
-                        take(rest, Short.toUnsignedInt(rest.getShort()), OutgoingFrame.MAX_ID_LENGTH),
+                        take(rest, Short.toUnsignedInt(rest.getShort()), StoredFrame.MAX_ID_LENGTH),
                         StandardCharsets.US_ASCII);
                 frames.add(new StoredFrame(position, time, id, take(rest, rest.getInt(), rest.remaining())));
                 before = position;
@@ -52,7 +54,12 @@ record HistoryPage(List<StoredFrame> frames, long through, long last) {
             throw unexpected("it ends within a record", e);
         }
         long read = frames.isEmpty() ? 0 : before;
-        return new HistoryPage(frames, Math.max(through, read), Math.max(last, read));
+        return new HistoryPage(frames, Math.max(through, read), first, Math.max(last, read));
+    }
+
+    /** Returns the position before the oldest frame that the history still has. */
+    long beginning() {
+        return Math.max(0, Math.min(first - 1, last));
     }
 
     /** Returns whether the history continues after this page. */

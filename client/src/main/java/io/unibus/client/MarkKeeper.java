@@ -1,60 +1,57 @@
 package io.unibus.client;
 
 import io.unibus.protocol.RoomId;
-import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.time.Duration;
 
 /**
- * Stores every second which frames were received in each room, so that replays are still refused after a restart.
- * Thread-safe.
+ * Stores which frames a lane has received, a second after the first new one, so that replays are still refused after a
+ * restart. Used by the lane's tasks.
  */
 final class MarkKeeper {
+    private static final Duration SAVE_DELAY = Duration.ofSeconds(1);
+
+    private final RoomId room;
     private final RoomMemory memory;
-    private final Map<RoomId, RoomChannel> rooms = new ConcurrentHashMap<>();
-    private final Map<RoomId, RoomMarks> saved = new ConcurrentHashMap<>();
-    /** The rooms whose marks could not be stored the last time. */
-    private final Set<RoomId> failed = ConcurrentHashMap.newKeySet();
+    private final LaneInbox inbox;
+    private final ClientRuntime runtime;
+    private boolean isScheduled;
+    private boolean hasFailed;
 
-    MarkKeeper(RoomMemory memory) {
+    MarkKeeper(RoomId room, RoomMemory memory, LaneInbox inbox, ClientRuntime runtime) {
+        this.room = room;
         this.memory = memory;
+        this.inbox = inbox;
+        this.runtime = runtime;
     }
 
-    void add(RoomChannel room) {
-        rooms.put(room.id(), room);
-    }
-
-    /**
-     * Stores the marks of each room that have changed since the last time, on the room's worker, between two of its
-     * messages.
-     */
-    void save() {
-        rooms.values().removeIf(RoomChannel::isClosed);
-        rooms.values()
-                .forEach(room -> room.run(() -> {
-                    if (!room.isClosed()) { // otherwise the room may have been joined again
-                        save(room);
-                    }
-                }));
-    }
-
-    /** Stores the changed marks after the rooms' workers have ended. */
-    void saveAtEnd() {
-        rooms.values().forEach(this::save);
-    }
-
-    private void save(RoomChannel room) {
-        room.flow().marks().filter(marks -> !marks.equals(saved.get(room.id()))).ifPresent(marks -> {
-            try {
-                memory.saveMarks(room.id(), marks);
-                room.flow().saveMarks(marks);
-                saved.put(room.id(), marks);
-                failed.remove(room.id());
-            } catch (StateDirectoryException e) { // as on a full disk; tried again after a second
-                if (failed.add(room.id())) {
-                    ClientLog.warn("received frames are not recorded now: {0}", e.getMessage());
+    /** Has a task run between two frames in a second, unless one waits for that. */
+    void saveSoon(Runnable save) {
+        if (!isScheduled) {
+            isScheduled = true;
+            runtime.schedule(SAVE_DELAY, () -> inbox.add(() -> {
+                isScheduled = false;
+                save.run();
+                if (hasFailed) {
+                    saveSoon(save);
                 }
+            }));
+        }
+    }
+
+    /** Returns whether something has changed that is not stored yet. */
+    boolean isDue() {
+        return isScheduled;
+    }
+
+    void store(RoomMarks marks) {
+        try {
+            memory.saveMarks(room, marks);
+            hasFailed = false;
+        } catch (StateDirectoryException e) { // as on a full disk
+            if (!hasFailed) {
+                ClientLog.warn("received frames are not recorded now: {0}", e.getMessage());
             }
-        });
+            hasFailed = true;
+        }
     }
 }

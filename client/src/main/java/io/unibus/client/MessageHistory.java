@@ -14,35 +14,24 @@ import java.util.OptionalLong;
  * once.
  */
 public final class MessageHistory implements Iterable<RoomMessage>, AutoCloseable {
-    private final PastReader reader;
-    private final MessagePosition after;
-    private final long last;
-    private final Optional<Instant> oldest;
+    private final HistoryScan scan;
 
-    /** @param oldest the time before which messages are skipped */
-    MessageHistory(PastReader reader, MessagePosition after, OptionalLong last, Optional<Instant> oldest) {
-        this.reader = reader;
-        this.after = after;
-        this.last = last.orElse(0);
-        this.oldest = oldest;
+    MessageHistory(HistoryScan scan) {
+        this.scan = scan;
     }
 
     @Override
     public Iterator<RoomMessage> iterator() {
         return new Iterator<>() {
-            private final ArrayDeque<RoomMessage> messages = new ArrayDeque<>();
+            private Optional<RoomMessage> next = Optional.empty();
 
             @Override
             public boolean hasNext() {
-                while (messages.isEmpty()) {
-                    Optional<List<RoomMessage>> next = reader.next(last);
-                    if (next.isEmpty()) {
-                        close();
-                        return false;
-                    }
-                    next.get().stream().filter(MessageHistory.this::counts).forEach(messages::add);
+                next = next.or(() -> scan.next().map(RoomMessage::new));
+                if (next.isEmpty()) {
+                    close();
                 }
-                return true;
+                return next.isPresent();
             }
 
             @Override
@@ -50,19 +39,16 @@ public final class MessageHistory implements Iterable<RoomMessage>, AutoCloseabl
                 if (!hasNext()) {
                     throw new NoSuchElementException();
                 }
-                return messages.remove();
+                RoomMessage message = next.orElseThrow();
+                next = Optional.empty();
+                return message;
             }
         };
-    }
-
-    private boolean counts(RoomMessage message) {
-        return MessagePosition.of(message).compareTo(after) > 0
-                && oldest.filter(message.sentAt()::isBefore).isEmpty();
     }
 
     /** Wipes the keys that reading uses. Reading to the end does the same. */
     @Override
     public void close() {
-        reader.close();
+        scan.close();
     }
 }

@@ -14,10 +14,6 @@ record MessagePosition(long position, int index) implements Comparable<MessagePo
         return new MessagePosition(position, LAST);
     }
 
-    static MessagePosition of(RoomMessage message) {
-        return new MessagePosition(message.position().orElse(0), message.index());
-    }
-
     /** Returns whether this is the position after all messages of a frame. */
     boolean isEnd() {
         return index == LAST;

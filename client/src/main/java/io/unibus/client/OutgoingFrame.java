@@ -10,11 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A frame made from published messages, kept until its outcome is known. Immutable. */
 final class OutgoingFrame {
-    /** The maximum length of a message's id. Longer ones, which only other programs choose, are ignored. */
-    static final int MAX_ID_LENGTH = 1_024;
-
-    private static final String MESSAGE_ID = "Nats-Msg-Id";
-
     private final RoomOutbox outbox;
     private final String subject;
     private final String id;
@@ -45,12 +40,6 @@ final class OutgoingFrame {
         this.repeatable = repeatable;
         this.bytes = bytes;
         this.messages = messages;
-    }
-
-    /** Returns the id that the sender gave to a message; empty when it has none. */
-    static String idOf(@Nullable Headers headers) {
-        @Nullable String id = headers == null ? null : headers.getFirst(MESSAGE_ID);
-        return id == null || id.length() > MAX_ID_LENGTH ? "" : id;
     }
 
     RoomId room() {
@@ -87,9 +76,13 @@ final class OutgoingFrame {
         return bytes;
     }
 
-    /** Publishes the frame on the connection with the given generation, and returns whether that accepted it. */
-    boolean publishOn(BusConnection bus, String generation) {
-        return bus.publish(generation, subject, id.isEmpty() ? null : new Headers().put(MESSAGE_ID, id), bytes);
+    /** Publishes the frame, and returns whether the link accepted it. */
+    boolean publishOn(BusLink link) {
+        return link.publish(subject, id, bytes);
+    }
+
+    boolean isOutboxHalfFull() {
+        return outbox.isHalfFull();
     }
 
     /** Returns whether a thread or an action waits for the receipt of one of its messages. An estimate. */
@@ -100,6 +93,12 @@ final class OutgoingFrame {
     void complete(Receipt receipt) {
         outbox.release(messages);
         messages.forEach(message -> message.receipt().complete(receipt));
+    }
+
+    /** Fails the receipts because nobody can tell whether the frame was delivered. */
+    void failAsUnknown(String event, Throwable cause) {
+        fail(new OutcomeUnknownException(
+                event + ": a message to room " + room() + " may or may not have been delivered", cause));
     }
 
     void fail(ClientException reason) {

@@ -37,35 +37,33 @@ final class PlainRoomCodec implements RoomCodec {
     }
 
     @Override
+    public Epoch epoch() {
+        return Epoch.FIRST;
+    }
+
+    @Override
+    public Epoch claimedEpoch(byte[] frame) {
+        return Epoch.FIRST;
+    }
+
+    @Override
     public byte[] encode(List<FrameMessage> messages) {
         return messages.get(0).bytes();
     }
 
     @Override
-    public List<RoomMessage> decode(byte[] frame, FramePlace place) {
+    public List<DecodedMessage> decode(byte[] frame, FramePlace place) {
         return message(frame, place, clock.instant());
     }
 
-    private List<RoomMessage> message(byte[] frame, FramePlace place, Instant time) {
+    private List<DecodedMessage> message(byte[] frame, FramePlace place, Instant time) {
         String id = place.messageId().isEmpty() && place.position().isPresent()
                 ? "position-" + place.position().getAsLong()
                 : place.messageId();
         boolean isMine = place.own() || isOwn.test(place.messageId());
-        RoomMessage.Origin origin = new RoomMessage.Origin(room, id, Optional.empty(), Optional.empty(), isMine, time);
-        return List.of(new RoomMessage(FrameMessage.heard(MessageType.BYTES, frame), origin, place, 0));
-    }
-
-    @Override
-    public PastDecoder past(Optional<ReplayMarks> before) {
-        return new PastDecoder() {
-            @Override
-            public List<RoomMessage> decode(StoredFrame frame) {
-                return message(frame.bytes(), FramePlace.past(frame), frame.storedAt());
-            }
-
-            @Override
-            public void close() {}
-        };
+        DecodedMessage.Origin origin =
+                new DecodedMessage.Origin(room, id, Optional.empty(), Optional.empty(), isMine, time);
+        return List.of(new DecodedMessage(FrameMessage.heard(MessageType.BYTES, frame), origin, place, 0));
     }
 
     @Override
@@ -74,22 +72,19 @@ final class PlainRoomCodec implements RoomCodec {
     }
 
     @Override
-    public Epoch epoch() {
-        return Epoch.FIRST;
+    public HistoryDecoder followingEnd() {
+        return checking();
     }
 
     @Override
-    public HeadSightings sightings() {
-        return new HeadSightings();
+    public HistoryDecoder reading(Optional<ReplayMarks> before) {
+        return checking();
     }
 
     @Override
-    public long fetchLatest() {
-        return 0;
+    public HistoryDecoder checking() {
+        return (frame, place) -> message(frame.bytes(), place, frame.storedAt());
     }
-
-    @Override
-    public void advanceTo(long link) {}
 
     @Override
     public void close() {}

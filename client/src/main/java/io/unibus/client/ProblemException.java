@@ -35,14 +35,6 @@ public final class ProblemException extends ClientException {
         return problem.code().equals(code);
     }
 
-    /**
-     * Returns whether the same request may succeed later: the node is overloaded or without a quorum, or a clock is
-     * wrong.
-     */
-    boolean isTemporary() {
-        return status() >= 500 || status() == 429 || (status() == 401 && code().startsWith("signature-"));
-    }
-
     /** Returns a short description of the kind of problem. */
     public String title() {
         return problem.title();

@@ -9,12 +9,6 @@ import java.util.OptionalLong;
  *     the message was sent to the bus
  */
 public record Receipt(OptionalLong position) {
-    static final Receipt HANDED_OVER = new Receipt(OptionalLong.empty());
-
-    static Receipt storedAt(long position) {
-        return new Receipt(OptionalLong.of(position));
-    }
-
     /** Returns whether a quorum has stored the message. */
     public boolean isStored() {
         return position.isPresent();

@@ -7,13 +7,19 @@ import io.unibus.protocol.frame.ReplayMarks;
 import java.util.List;
 import java.util.Optional;
 
-/** Encodes and decodes the messages of a room. Thread-safe; closed by the room. */
+/** Encodes and decodes the messages of one lane of a room. Thread-safe; closed by the lane. */
 interface RoomCodec extends AutoCloseable {
     /** Returns whether a frame can hold several messages. */
     boolean batchesMessages();
 
     /** Returns whether receivers detect duplicate frames, so that a frame of unknown outcome may be sent again. */
     boolean detectsDuplicates();
+
+    /** Returns the epoch whose key seals new frames. */
+    Epoch epoch();
+
+    /** Returns the epoch that a frame claims, unverified; the first one for bytes that claim none. */
+    Epoch claimedEpoch(byte[] frame);
 
     /**
      * Encodes messages as a frame.
@@ -24,59 +30,30 @@ interface RoomCodec extends AutoCloseable {
     byte[] encode(List<FrameMessage> messages);
 
     /**
-     * Decodes a frame that was received live, or that was missed and is read from the history in its place.
+     * Decodes a frame of a room without history.
      *
      * @throws FrameRefusedException when the frame is refused
      * @throws ClientException when that cannot be decided now
      */
-    List<RoomMessage> decode(byte[] frame, FramePlace place) throws FrameRefusedException;
+    List<DecodedMessage> decode(byte[] frame, FramePlace place) throws FrameRefusedException;
+
+    /** Returns the marks of the frames that the lane has received live; empty when this codec does not detect replays. */
+    Optional<ReplayMarks> marks();
+
+    /** Returns the one decoder that follows the end of the history. What it accepts counts for {@link #marks}. */
+    HistoryDecoder followingEnd();
 
     /**
-     * Returns a decoder for reading the history in order.
+     * Returns a decoder for reading a part of the history.
      *
      * @param before the marks of frames that were received before the first one to read
      */
-    PastDecoder past(Optional<ReplayMarks> before);
+    HistoryDecoder reading(Optional<ReplayMarks> before);
 
-    /** Decodes past frames. Not thread-safe. */
-    interface PastDecoder extends AutoCloseable {
-        /** Decodes the next frame, like {@link RoomCodec#decode}. */
-        List<RoomMessage> decode(StoredFrame frame) throws FrameRefusedException;
+    /** Returns a decoder like {@link #reading} that reports no missing frames, for frames that go to no handler. */
+    HistoryDecoder checking();
 
-        /**
-         * Records that the next frame comes live: none between the two can be missing unnoticed, and replays of the past
-         * frames are refused.
-         */
-        default void reachedPresent() {}
-
-        @Override
-        void close();
-    }
-
-    /**
-     * Returns the marks of received frames, to refuse replays after a restart; empty when this codec does not detect
-     * replays.
-     */
-    Optional<ReplayMarks> marks();
-
-    /** Returns the latest epoch that is known here. */
-    Epoch epoch();
-
-    /** Returns the last link that each sender knew, according to its frames; empty in a room without encryption. */
-    HeadSightings sightings();
-
-    /**
-     * Fetches and verifies what is new in the room, and encodes by it from now on.
-     *
-     * @return the number of the latest link, which the caller must pass to {@link #advanceTo}; 0 without a chain
-     * @throws ClientException when the node cannot be asked now, or the chain differs from what the owners signed
-     */
-    long fetchLatest();
-
-    /** Decodes by the chain up to a fetched link from now on: frames of members that it has removed are refused. */
-    void advanceTo(long link);
-
-    /** Wipes the codec's keys. */
+    /** Wipes the keys of the codec's sessions. */
     @Override
     void close();
 }

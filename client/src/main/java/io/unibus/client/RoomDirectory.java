@@ -3,89 +3,78 @@ package io.unibus.client;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.chain.ChainMember;
-import io.unibus.protocol.chain.ChainRoomId;
-import io.unibus.protocol.chain.ChainState;
-import io.unibus.protocol.chain.LinkAction;
-import io.unibus.protocol.chain.RoomLink;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a client's subscriptions in step with the rooms that the node lists: joins new ones and ends those that are
- * gone. Accepts invitations automatically if their signer is one of the accepted inviters. Thread-safe; closed by
- * {@link UnibusClient}.
+ * Keeps a client's rooms in step with those that the node lists: joins new ones, several at once, and ends those that are
+ * gone. Accepts invitations automatically if their signer is one of the accepted inviters. It asks about a room only when
+ * the list shows a change. Thread-safe.
  */
-final class RoomDirectory implements BusSession.RoomSource, AutoCloseable {
+final class RoomDirectory {
+    /** The time for which a caller waits for rooms that other threads open, each with requests that have their own limit. */
+    private static final Duration OPENING_LIMIT = Duration.ofMinutes(2);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
     private final Endpoint self;
-    private final ControlPlaneClient control;
-    private final RoomChains chains;
-    private final RoomMemory memory;
-    private final Function<RoomRef, RoomChannel> connector;
-    private final ClientListener listener;
-    private final Map<RoomId, RoomChannel> channels = new ConcurrentHashMap<>();
-    private final Map<RoomId, RoomInvitation> waiting = new ConcurrentHashMap<>();
-    private final Set<RoomId> broken = ConcurrentHashMap.newKeySet();
-    /** The rooms that were reported as lacking a chain. They are checked at each update, until an owner adopts them. */
-    private final Set<RoomId> notAdopted = ConcurrentHashMap.newKeySet();
-
+    private final RoomOpener opener;
+    private final ClientParts client;
+    private final boolean opensAll;
+    private final RoomTable table = new RoomTable();
     private final Set<Endpoint> inviters = new CopyOnWriteArraySet<>();
-    private final List<Consumer<RoomChannel>> roomHandlers = new ArrayList<>();
-    private volatile boolean stopped;
-    private boolean closed;
+    private final SerialTask updating;
+    private final AtomicInteger examinations = new AtomicInteger();
 
-    /** @param connector creates the channel of a room, which is not open yet */
-    RoomDirectory(
-            Endpoint self,
-            ControlPlaneClient control,
-            RoomChains chains,
-            RoomMemory memory,
-            Function<RoomRef, RoomChannel> connector,
-            ClientListener listener) {
+    /** The rooms that were listed while a thread had claimed them, which may have missed that change. */
+    private final Set<RoomId> listedMeanwhile = ConcurrentHashMap.newKeySet();
+
+    /** @param opensAll false to open only the rooms that are named with {@link #join} */
+    RoomDirectory(Endpoint self, RoomOpener opener, ClientParts client, boolean opensAll) {
         this.self = self;
-        this.control = control;
-        this.chains = chains;
-        this.memory = memory;
-        this.connector = connector;
-        this.listener = listener;
+        this.opener = opener;
+        this.client = client;
+        this.opensAll = opensAll;
+        this.updating = new SerialTask(client.runtime(), ClientRuntime.Work.REQUESTS, this::tryUpdate, client.onFatal());
+    }
+
+    /** Opens the rooms that were joined before, and waits for them. */
+    void start() {
+        if (opensAll) {
+            update();
+            boolean unused = client.runtime().await(() -> examinations.get() == 0, OPENING_LIMIT);
+        }
+    }
+
+    /** Schedules a comparison with the node's list. Never blocks. */
+    void requestUpdate() {
+        updating.request();
     }
 
     void acceptInvitationsFrom(List<Endpoint> endpoints) {
         inviters.addAll(endpoints);
+        requestUpdate();
     }
 
     /** Calls a handler once for each room, present and future. */
-    synchronized void onRoom(Consumer<RoomChannel> handler) {
-        roomHandlers.add(handler);
-        channels.values().forEach(channel -> handle(channel, handler));
-    }
-
-    private void handle(RoomChannel channel, Consumer<RoomChannel> handler) {
-        channel.run(() -> {
-            try {
-                handler.accept(channel);
-            } catch (RuntimeException e) {
-                listener.onHandlerFailed(channel.id(), e);
-            }
-        });
+    void onRoom(Consumer<JoinedRoom> handler) {
+        table.addHandler(handler).forEach(room -> room.runHandler(() -> handler.accept(room)));
     }
 
     List<RoomInvitation> invitations() {
-        return List.copyOf(waiting.values());
+        return table.invitations();
     }
 
-    @Override
-    public List<RoomChannel> channels() {
-        return List.copyOf(channels.values());
+    List<JoinedRoom> rooms() {
+        return table.joined();
     }
 
     /**
@@ -93,68 +82,188 @@ final class RoomDirectory implements BusSession.RoomSource, AutoCloseable {
      *
      * @throws RoomForkedException when its chain was found to be forked, which is final
      */
-    synchronized RoomChannel join(RoomId room) {
-        RoomChannel known = channels.get(room);
-        if (known != null && !known.isClosed()) {
-            return known;
+    JoinedRoom join(RoomId id) {
+        while (true) {
+            BooleanSupplier isFree = () -> !(table.entry(id).orElse(null) instanceof RoomTable.Entry.Claimed);
+            if (!client.runtime().await(isFree, OPENING_LIMIT)) {
+                throw new UnreachableException("room " + id + " is still being verified: try again");
+            }
+            Optional<RoomTable.Entry> entry = table.entry(id);
+            if (entry.orElse(null) instanceof RoomTable.Entry.Joined joined) {
+                if (joined.room().closeReason().orElse(null) instanceof RoomForkedException fork) {
+                    throw fork;
+                }
+                if (!joined.room().isClosed()) {
+                    return joined.room();
+                }
+            }
+            Optional<RoomTable.Claim> claim = table.claim(id, entry);
+            if (claim.isPresent()) {
+                return join(claim.get());
+            }
         }
-        if (known != null) {
-            known.requireNotForked();
-        }
-        MemberRoom listed = control.roomsOf(self).stream()
-                .filter(one -> one.roomId().equals(room))
-                .findFirst()
-                .orElseThrow(() -> new ProblemException(Problem.of(
-                        404, "room-not-found", "Room " + room + " does not exist, or you are not a member of it.")));
-        memory.join(room);
-        broken.remove(room);
-        return begin(verified(listed));
     }
 
-    @Override
-    public synchronized void update() {
-        if (closed) {
-            return;
+    private JoinedRoom join(RoomTable.Claim claim) {
+        RoomId id = claim.room();
+        JoinedRoom room;
+        try {
+            MemberRoom listed = client.control().roomsOf(self).stream()
+                    .filter(one -> one.roomId().equals(id))
+                    .findFirst()
+                    .orElseThrow(() -> new ProblemException(Problem.of(
+                            404, "room-not-found", "Room " + id + " does not exist, or you are not a member of it.")));
+            client.memory().join(id);
+            room = opener.open(opener.verify(listed));
+        } catch (RuntimeException | Error e) {
+            release(claim, claim.before());
+            throw e;
         }
-        List<MemberRoom> listed = control.roomsOf(self);
+        begin(claim, room);
+        return room;
+    }
+
+    private void begin(RoomTable.Claim claim, JoinedRoom room) {
+        table.join(claim, room)
+                .ifPresentOrElse(
+                        handlers -> {
+                            handlers.forEach(handler -> room.runHandler(() -> handler.accept(room)));
+                            room.listen(); // after them, so that they come before the first message
+                        },
+                        () -> room.close(new ClientClosedException("the client was closed")));
+        released(claim);
+    }
+
+    private void release(RoomTable.Claim claim, Optional<RoomTable.Entry> result) {
+        table.release(claim, result);
+        released(claim);
+    }
+
+    private void released(RoomTable.Claim claim) {
+        client.runtime().signal();
+        if (listedMeanwhile.remove(claim.room())) {
+            requestUpdate();
+        }
+    }
+
+    private void tryUpdate() {
+        try {
+            update();
+        } catch (ClientException e) {
+            if (ClientFailures.isTransient(e)) {
+                throw e;
+            }
+            ClientLog.debug("cannot refresh the rooms yet: {0}", e.getMessage());
+        }
+    }
+
+    private void update() {
+        long time = table.time();
+        List<MemberRoom> listed = client.control().roomsOf(self);
         Set<RoomId> ids = listed.stream().map(MemberRoom::roomId).collect(Collectors.toSet());
-        endUnlisted(ids);
-        Set<RoomId> joined = memory.joined();
+        table.remove(room -> !ids.contains(room), time).forEach(this::ended);
+        Set<RoomId> joined = opensAll ? client.memory().joined() : Set.of();
         for (MemberRoom room : listed) {
-            channels.computeIfPresent(room.roomId(), (id, known) -> known.isClosedForNow() ? null : known);
-            RoomChannel channel = channels.get(room.roomId());
-            if (channel != null) {
-                channel.refreshIfBehind(room.epoch());
-            } else if (!broken.contains(room.roomId())) {
-                joinIfAccepted(room, joined.contains(room.roomId()));
+            listedMeanwhile.add(room.roomId()); // first, or the claim could end between the look and this note
+            Optional<RoomTable.Entry> entry = table.entry(room.roomId());
+            if (entry.orElse(null) instanceof RoomTable.Entry.Claimed) {
+                continue;
+            }
+            listedMeanwhile.remove(room.roomId());
+            boolean wasJoined = joined.contains(room.roomId()) || entry.orElse(null) instanceof RoomTable.Entry.Joined;
+            if (entry.orElse(null) instanceof RoomTable.Entry.Joined open && !open.room().isClosed()) {
+                open.room().listedWith(room.epoch());
+            } else if (entry.map(known -> isWorthALook(known, room, wasJoined)).orElse(opensAll)) {
+                table.claim(room.roomId(), entry).ifPresent(claim -> examineSoon(claim, room, wasJoined));
             }
         }
     }
 
-    private void endUnlisted(Set<RoomId> listed) {
-        for (RoomId room : new HashSet<>(channels.keySet())) {
-            if (!listed.contains(room)) {
-                end(room);
-            }
+    private boolean isWorthALook(RoomTable.Entry entry, MemberRoom listed, boolean wasJoined) {
+        if (entry instanceof RoomTable.Entry.Joined closed) {
+            return closed.room().closeReason().filter(ClientFailures::isOfCircumstances).isPresent();
         }
-        waiting.keySet().retainAll(listed);
-        broken.retainAll(listed);
-        notAdopted.retainAll(listed);
+        if (entry instanceof RoomTable.Entry.Invited invited) {
+            return wasJoined || !invited.listed().equals(listed) || isAccepted(invited.invitation());
+        }
+        return entry instanceof RoomTable.Entry.NotAdopted waiting
+                && !waiting.listed().equals(listed);
     }
 
-    /** Ends a room that this identity has left or was removed from, or that was deleted. */
-    synchronized void end(RoomId room) {
-        RoomChannel channel = channels.remove(room);
-        memory.leave(room);
-        if (channel != null) {
-            channel.close(new ClientClosedException(reasonOfEnd(room)));
-            listener.onRoomLeft(room);
+    private boolean isAccepted(RoomInvitation invitation) {
+        return invitation
+                .author()
+                .filter(author -> author.equals(self) || inviters.contains(author))
+                .isPresent();
+    }
+
+    private void examineSoon(RoomTable.Claim claim, MemberRoom listed, boolean wasJoined) {
+        examinations.incrementAndGet();
+        client.runtime().executor(ClientRuntime.Work.REQUESTS).execute(() -> {
+            try {
+                examine(claim, listed, wasJoined);
+            } catch (ClientException e) {
+                refused(claim, listed, e);
+            } catch (RuntimeException | Error e) {
+                client.onFatal().accept(e);
+            } finally {
+                examinations.decrementAndGet();
+                client.runtime().signal();
+            }
+        });
+    }
+
+    /** Joins a room if it was joined before or its inviter is accepted, and reports the invitation otherwise. */
+    private void examine(RoomTable.Claim claim, MemberRoom listed, boolean wasJoined) {
+        RoomOpener.VerifiedRoom verified = opener.verify(listed);
+        if (!wasJoined) {
+            RoomInvitation invitation = opener.invitation(verified);
+            if (!isAccepted(invitation)) {
+                release(claim, Optional.of(new RoomTable.Entry.Invited(listed, invitation)));
+                if (!(claim.before().orElse(null) instanceof RoomTable.Entry.Invited)) {
+                    client.listener().onInvitation(invitation);
+                }
+                return;
+            }
+            client.memory().join(listed.roomId());
         }
+        begin(claim, opener.open(verified));
+    }
+
+    private void refused(RoomTable.Claim claim, MemberRoom listed, ClientException reason) {
+        if (RoomChains.isNotAdopted(reason)) {
+            release(claim, Optional.of(new RoomTable.Entry.NotAdopted(listed)));
+            if (!(claim.before().orElse(null) instanceof RoomTable.Entry.NotAdopted)) {
+                client.listener().onRoomBroken(listed.roomId(), reason);
+            }
+        } else if (ClientFailures.isOfCircumstances(reason)) {
+            release(claim, claim.before());
+            ClientFailures.logUnchecked(listed.roomId(), reason);
+            if (ClientFailures.isTransient(reason)) {
+                client.runtime().schedule(RETRY_DELAY, this::requestUpdate);
+            }
+        } else {
+            release(claim, Optional.of(new RoomTable.Entry.Broken()));
+            client.listener().onRoomBroken(listed.roomId(), reason);
+        }
+    }
+
+    /** Ends a room that this identity has left. */
+    void end(RoomId id) {
+        client.memory().leave(id);
+        table.remove(id::equals, Long.MAX_VALUE).forEach(this::ended);
+    }
+
+    private void ended(JoinedRoom room) {
+        RoomId id = room.ref().roomId();
+        room.close(new ClientClosedException(reasonOfEnd(id)));
+        client.memory().leave(id);
+        client.listener().onRoomLeft(id);
     }
 
     private String reasonOfEnd(RoomId room) {
         try {
-            control.room(room);
+            client.control().room(room);
         } catch (ProblemException e) {
             if (e.hasCode("room-deleted")) {
                 return e.detail();
@@ -165,97 +274,10 @@ final class RoomDirectory implements BusSession.RoomSource, AutoCloseable {
         return "you are not a member of room " + room + " any more";
     }
 
-    private void joinIfAccepted(MemberRoom room, boolean joined) {
-        try {
-            if (joined) {
-                begin(verified(room));
-                return;
-            }
-            RoomInvitation invitation = invitation(room);
-            if (invitation.author().filter(this::isAcceptedInviter).isPresent()) {
-                memory.join(room.roomId());
-                waiting.remove(room.roomId());
-                begin(verified(room));
-            } else if (waiting.put(room.roomId(), invitation) == null) {
-                listener.onInvitation(invitation);
-            }
-        } catch (ClientException e) {
-            if (RoomChains.isNotAdopted(e)) {
-                if (notAdopted.add(room.roomId())) {
-                    listener.onRoomBroken(room.roomId(), e);
-                }
-            } else if (!RoomChannel.isPassing(e, room.roomId())) {
-                broken.add(room.roomId());
-                listener.onRoomBroken(room.roomId(), e);
-            }
-        }
-    }
-
-    private boolean isAcceptedInviter(Endpoint author) {
-        return author.equals(self) || inviters.contains(author);
-    }
-
-    /** Returns the properties of a room from its verified chain rather than from the node's list. */
-    private RoomRef verified(MemberRoom listed) {
-        if (!isEncrypted(listed)) {
-            return RoomRef.of(listed);
-        }
-        ChainState state = chains.confirm(listed.roomId())
-                .map(VerifiedChain::state)
-                .orElseThrow(() -> RoomChains.notAdopted(listed.roomId()));
-        ChainMember ownMember = state.member(self)
-                .orElseThrow(() ->
-                        new RoomForgedException(listed.roomId(), "you are a member, although no owner has added you."));
-        return new RoomRef(listed.roomId(), state.subject(), state.epoch(), state.policy(), ownMember.role());
-    }
-
-    private boolean isEncrypted(MemberRoom listed) {
-        return listed.policy().encrypted()
-                || ChainRoomId.hasForm(listed.roomId())
-                || chains.known(listed.roomId()).isPresent();
-    }
-
-    private RoomInvitation invitation(MemberRoom listed) {
-        if (!isEncrypted(listed)) {
-            return new RoomInvitation(listed.roomId(), listed.subject(), Optional.empty(), List.of());
-        }
-        RoomRef room = verified(listed);
-        List<RoomLink> links = chains.storedLinks(listed.roomId(), 1);
-        Optional<Endpoint> author = Optional.empty();
-        for (RoomLink link : links) {
-            boolean addsSelf = link.content().actions().stream()
-                    .anyMatch(action -> action instanceof LinkAction.Add
-                            && action.endpoint().equals(self));
-            author = addsSelf ? Optional.of(link.content().author()) : author;
-        }
-        List<ChainMember> members = chains.known(listed.roomId())
-                .map(chain -> List.copyOf(chain.state().members().values()))
-                .orElseGet(List::of);
-        return new RoomInvitation(listed.roomId(), room.subject(), author, members);
-    }
-
-    private RoomChannel begin(RoomRef room) {
-        RoomChannel channel = connector.apply(room);
-        channels.put(room.roomId(), channel);
-        if (stopped) {
-            channel.stopHandlers();
-        }
-        waiting.remove(room.roomId());
-        roomHandlers.forEach(handler -> handle(channel, handler)); // before the first message arrives
-        channel.listen();
-        return channel;
-    }
-
-    /** Calls no further handler of messages. */
-    void stopHandlers() {
-        stopped = true;
-        channels.values().forEach(RoomChannel::stopHandlers);
-    }
-
-    @Override
-    public synchronized void close() {
-        closed = true;
-        channels.values().forEach(channel -> channel.close(new ClientClosedException("the client was closed")));
-        channels.clear();
+    /** Joins no further room and calls no further handler. Returns the rooms, which can still send. */
+    List<JoinedRoom> stop() {
+        List<JoinedRoom> rooms = table.stop();
+        rooms.forEach(room -> room.messages().dispatcher().stop());
+        return rooms;
     }
 }

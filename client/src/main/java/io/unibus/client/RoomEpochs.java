@@ -1,7 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
-import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainRules;
 import io.unibus.protocol.chain.ChainState;
@@ -10,7 +10,7 @@ import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.EpochFrameKey;
 import io.unibus.protocol.frame.FrameKeySource;
 import io.unibus.protocol.frame.KnownChain;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,49 +18,50 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * The chain and the keys of an encrypted room in the form that frames need, updated from {@link RoomChains}. A key is
- * added before the link that begins its epoch, so that no thread ever sees an epoch without its key.
+ * The chain and the keys of an encrypted room in the form that frames need, updated from {@link RoomChains}. All lanes of the
+ * room share them. A key is added before the link that begins its epoch is used for sealing.
  *
  * <p>New frames are sealed by the latest link that was fetched. The chain by which frames are received can be behind it,
- * until the frames that arrived earlier have been handled. Thread-safe: reading never blocks, and one thread at a time
- * asks the node.
+ * until the frames that arrived earlier have been handled. Thread-safe; nodes and disks are asked without its lock.
  */
 final class RoomEpochs implements FrameKeySource, AutoCloseable {
+    /** The number of keys at which a room with history forgets those of the past, which its readers can fetch again. */
+    private static final int MOST_KEYS = 64;
+
+    private final Endpoint self;
     private final RoomChains chains;
-    private final SignedChanges keySource;
+    private final EpochKeySource keySource;
     private final LongSupplier nanoTime;
     private final KnownChain chain;
     private final Map<Epoch, EpochFrameKey> keys = new ConcurrentHashMap<>();
+
     /** The state after the latest link that was fetched. */
-    private volatile ChainState latest;
+    private ChainState latest;
 
     /** The time from which on a quorum has confirmed that there are no links but the known ones. */
     private long confirmedAt;
 
-    private RoomEpochs(RoomChains chains, SignedChanges keySource, LongSupplier nanoTime, KnownChain chain) {
+    private boolean closed;
+
+    private RoomEpochs(Endpoint self, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime, ChainState state) {
+        this.self = self;
         this.chains = chains;
         this.keySource = keySource;
         this.nanoTime = nanoTime;
-        this.chain = chain;
-        this.latest = chain.state();
+        this.chain = KnownChain.startingAt(state, nanoTime.getAsLong());
+        this.latest = state;
         this.confirmedAt = nanoTime.getAsLong();
     }
 
     /**
-     * Verifies a room's chain and opens its current key.
+     * Opens the current key of a room.
      *
-     * @throws ClientException when the node does not answer, or the chain differs from what the owners signed
+     * @throws ClientException when the node does not answer, or the key differs from what the owners signed
      */
-    static RoomEpochs open(RoomId room, RoomChains chains, SignedChanges keySource, LongSupplier nanoTime) {
-        VerifiedChain verified = keySource.confirmed(room);
-        KnownChain known = KnownChain.startingAt(verified.state(), nanoTime.getAsLong());
-        RoomEpochs epochs = new RoomEpochs(chains, keySource, nanoTime, known);
-        Epoch current = verified.state().epoch();
-        Epoch oldest = current.number() == 1 ? current : new Epoch(current.number() - 1);
-        epochs.addEarlierLinks(verified.epochStart(oldest)
-                .or(() -> verified.epochStart(current))
-                .orElseThrow());
-        epochs.keys.put(current, epochs.derive(verified, epochs.firstLinkOf(current)));
+    static RoomEpochs open(
+            Endpoint self, VerifiedChain verified, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime) {
+        RoomEpochs epochs = new RoomEpochs(self, chains, keySource, nanoTime, verified.state());
+        epochs.addKey(verified, verified.state().epoch());
         return epochs;
     }
 
@@ -78,7 +79,7 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
     }
 
     /** Returns the state whose epoch and head new frames name. */
-    ChainState sealingState() {
+    synchronized ChainState sealingState() {
         return latest;
     }
 
@@ -90,136 +91,137 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
     }
 
     /** Fetches and verifies the new links, and the key of the latest epoch, for sealing. Returns the last link's number. */
-    synchronized long fetchLatest() {
-        VerifiedChain verified = keySource.chain(room());
+    long fetchLatest() {
+        VerifiedChain verified = chains.refresh(room()).orElseThrow(() -> RoomChains.notAdopted(room()));
         ChainState last = verified.state();
-        if (last.head().number() > latest.head().number()) {
-            if (last.member(keySource.self()).isPresent() && !keys.containsKey(last.epoch())) {
-                keys.put(
-                        last.epoch(),
-                        derive(verified, firstLinkOf(linksUpTo(last.head().number()), last.epoch())));
+        if (last.member(self).isPresent() && !keys.containsKey(last.epoch())) {
+            addKey(verified, last.epoch());
+        }
+        synchronized (this) {
+            latest = last.head().number() > latest.head().number() ? last : latest;
+            return latest.head().number();
+        }
+    }
+
+    /** Fetches like {@link #fetchLatest}, from a node that has first made sure with a quorum that it knows every link. */
+    long fetchConfirmed() {
+        long begun = nanoTime.getAsLong();
+        long known = chains.known(room()).map(VerifiedChain::head).orElseGet(chain::head).number();
+        chains.requireQuorum(room(), known + 1);
+        long last = fetchLatest();
+        synchronized (this) {
+            confirmedAt = begun - confirmedAt > 0 ? begun : confirmedAt;
+        }
+        return last;
+    }
+
+    /** Extends the chain by which frames are received up to a link that was fetched. */
+    void advanceTo(long number) {
+        long known = chain.head().number();
+        if (number > known) {
+            append(chains.storedLinks(room(), known + 1), number);
+        }
+    }
+
+    /** Adds links up to a number, one state at a time, since each has all members. */
+    private synchronized void append(List<RoomLink> links, long number) {
+        for (RoomLink link : links) {
+            if (link.number() > chain.head().number() && link.number() <= number) {
+                if (!(ChainRules.next(chain.state(), link) instanceof LinkOutcome.Accepted accepted)) {
+                    throw new RoomForgedException(
+                            room(), "link " + link.number() + " does not follow the previous one.");
+                }
+                chain.append(accepted.state(), nanoTime.getAsLong());
             }
-            latest = last;
         }
-        return latest.head().number();
-    }
-
-    /** Extends the chain by which frames are received up to a link that was fetched, and wipes outdated keys. */
-    synchronized void advanceTo(long number) {
-        if (number > chain.head().number()) {
-            linksUpTo(number).forEach(this::append);
-            long previous = chain.state().epoch().number() - 1;
-            keys.keySet().removeIf(epoch -> epoch.number() < previous && wipe(epoch));
+        if (latest.policy().history().isEmpty()) { // no frame of these epochs is accepted any more
+            forgetPastKeys().forEach(EpochFrameKey::close);
         }
     }
 
-    private List<RoomLink> linksUpTo(long number) {
-        return chains.storedLinks(room(), chain.head().number() + 1).stream()
-                .filter(link -> link.number() <= number)
-                .toList();
-    }
-
-    /** Adds the next link. One state at a time, since each has all members. */
-    private void append(RoomLink link) {
-        if (!(ChainRules.next(chain.state(), link) instanceof LinkOutcome.Accepted accepted)) {
-            throw new RoomForgedException(room(), "link " + link.number() + " does not follow the previous one.");
-        }
-        chain.append(accepted.state(), nanoTime.getAsLong());
-    }
-
-    private boolean wipe(Epoch epoch) {
-        Optional.ofNullable(keys.get(epoch)).ifPresent(EpochFrameKey::close);
-        return true;
-    }
-
-    private RoomLink firstLinkOf(List<RoomLink> added, Epoch epoch) {
-        return epoch.equals(chain.state().epoch())
-                ? firstLinkOf(epoch)
-                : added.stream()
-                        .filter(link -> link.content().epoch().equals(epoch))
-                        .findFirst()
-                        .orElseThrow();
-    }
-
-    private RoomLink firstLinkOf(Epoch epoch) {
-        return chain.epochLink(epoch)
-                .orElseThrow(() -> new RoomForgedException(
-                        room(), "epoch " + epoch + " began with a link that is not known here."));
+    /** Removes and returns the keys of the epochs before the previous one. */
+    private List<EpochFrameKey> forgetPastKeys() {
+        long previous = chain.state().epoch().number() - 1;
+        List<EpochFrameKey> forgotten = new ArrayList<>();
+        keys.entrySet().removeIf(entry -> entry.getKey().number() < previous && forgotten.add(entry.getValue()));
+        return forgotten;
     }
 
     /**
      * Fetches the link with a number if needed, and returns whether it is known. If it does not exist, this also holds
      * for the frames that arrived before, so that a member cannot cause a request with each frame.
      *
-     * @param arrivedAt when the frame came that names it, of {@link System#nanoTime}
+     * @param arrivedAt when the frame came that names it, by the monotonic clock
      */
-    synchronized boolean fetchLink(long number, long arrivedAt) {
+    boolean fetchLink(long number, long arrivedAt) {
         if (number < chain.firstNumber()) {
-            addEarlierLinks(number);
-        } else if (number <= latest.head().number()) {
+            prepend(chains.storedLinks(room(), Math.max(1, number)));
+        } else if (number <= sealingState().head().number()) {
             advanceTo(number);
-        } else if (confirmedAt - arrivedAt < 0) {
-            advanceTo(fetchLatest());
-            if (number > chain.head().number()) {
-                long begun = nanoTime.getAsLong();
-                chains.requireQuorum(room(), number);
-                advanceTo(fetchLatest());
-                confirmedAt = begun;
-            }
+        } else if (!isConfirmedSince(arrivedAt)) {
+            long last = fetchLatest();
+            advanceTo(Math.min(number, number > last ? fetchConfirmed() : last));
         }
         return number >= chain.firstNumber() && number <= chain.head().number();
     }
 
-    /** Adds earlier links, back to the one before an epoch, which shows which link began the epoch. */
-    private void addEarlierLinks(VerifiedChain.EpochStart start) {
-        addEarlierLinks(start.link().number() - 1);
+    private synchronized boolean isConfirmedSince(long time) {
+        return confirmedAt - time > 0;
     }
 
-    private void addEarlierLinks(long number) {
-        List<RoomLink> stored = chains.storedLinks(room(), Math.max(1, number));
-        for (int i = stored.size() - 1; i >= 0; i--) {
-            if (stored.get(i).number() < chain.firstNumber()) {
-                chain.prepend(stored.get(i));
+    private synchronized void prepend(List<RoomLink> earlier) {
+        for (int i = earlier.size() - 1; i >= 0; i--) {
+            if (earlier.get(i).number() < chain.firstNumber()) {
+                chain.prepend(earlier.get(i));
             }
         }
     }
 
     /** Fetches the key of an epoch if needed, and returns whether it is known. */
-    synchronized boolean fetchKey(Epoch epoch) {
+    boolean fetchKey(Epoch epoch) {
         if (keys.containsKey(epoch)) {
             return true; // another reader has fetched it meanwhile
         }
-        if (epoch.compareTo(chain.state().epoch()) > 0) {
-            return false;
+        Optional<VerifiedChain> verified =
+                chains.known(room()).filter(known -> known.epochStart(epoch).isPresent());
+        try {
+            verified.ifPresent(known -> addKey(known, epoch));
+            return verified.isPresent();
+        } catch (ProblemException e) {
+            if (e.hasCode("key-not-found")) {
+                return false;
+            }
+            throw e;
         }
-        Optional<VerifiedChain> verified = chains.known(room());
-        if (verified.isEmpty() || verified.get().epochStart(epoch).isEmpty()) {
-            return false;
-        }
-        addEarlierLinks(verified.get().epochStart(epoch).orElseThrow());
-        Optional<EpochFrameKey> key = NotFoundAsEmpty.of(() -> derive(verified.get(), firstLinkOf(epoch)));
-        key.ifPresent(found -> keys.put(epoch, found));
-        return key.isPresent();
     }
 
-    private EpochFrameKey derive(VerifiedChain verified, RoomLink epochLink) {
-        RoomSecret secret = keySource.secret(verified, epochLink.content().epoch());
-        byte[] bytes = secret.bytes();
-        try {
-            return EpochFrameKey.derive(epochLink, bytes);
-        } catch (MalformedException e) {
-            throw new RoomForgedException(
-                    room(),
-                    "its key of epoch " + epochLink.content().epoch() + " is not the one that an owner committed to.");
-        } finally {
-            Arrays.fill(bytes, (byte) 0);
-            secret.wipe();
+    private void addKey(VerifiedChain verified, Epoch epoch) {
+        RoomLink epochLink = verified.epochStart(epoch)
+                .flatMap(start -> chains.storedLinks(room(), start.link().number()).stream().findFirst())
+                .orElseThrow(() -> new RoomForgedException(
+                        room(), "epoch " + epoch + " began with a link that is not known here."));
+        EpochFrameKey key = keySource.frameKey(verified, epochLink);
+        synchronized (this) {
+            if (keys.size() >= MOST_KEYS) {
+                var unused = forgetPastKeys(); // not wiped, since a reader may be using one
+            }
+            if (closed || keys.putIfAbsent(epoch, key) != null) {
+                key.close();
+            }
+            if (closed) {
+                throw new ClientClosedException("room " + room() + " was closed");
+            }
         }
+    }
+
+    synchronized boolean isClosed() {
+        return closed;
     }
 
     /** Wipes the keys. */
     @Override
     public synchronized void close() {
+        closed = true;
         keys.values().forEach(EpochFrameKey::close);
         keys.clear();
     }

@@ -15,32 +15,15 @@ import java.util.OptionalLong;
  */
 public final class RoomMessage {
     private final FrameMessage content;
-    private final Origin origin;
+    private final DecodedMessage.Origin origin;
     private final FramePlace place;
     private final int index;
 
-    /**
-     * The properties that all messages of a frame share.
-     *
-     * @param frameId the permanent and unique id of the frame
-     * @param sender the verified signer; empty in a room without encryption
-     * @param senderName the name that the sender's inviter chose
-     * @param sentAt by the sender's clock; in a room without encryption the time when it was received or stored
-     */
-    record Origin(
-            RoomId room,
-            String frameId,
-            Optional<Endpoint> sender,
-            Optional<MemberName> senderName,
-            boolean isMine,
-            Instant sentAt) {}
-
-    /** @param index among the messages of its frame, from 0 */
-    RoomMessage(FrameMessage content, Origin origin, FramePlace place, int index) {
-        this.content = content;
-        this.origin = origin;
-        this.place = place;
-        this.index = index;
+    RoomMessage(DecodedMessage message) {
+        this.content = message.content();
+        this.origin = message.origin();
+        this.place = message.place();
+        this.index = message.index();
     }
 
     public RoomId room() {

@@ -141,6 +141,11 @@ final class RoomOutbox {
         notifyAll();
     }
 
+    /** Returns whether messages wait for a frame. */
+    synchronized boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     synchronized boolean isHalfFull() {
         return bytes >= maxBytes / 2;
     }

@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.protocol.Endpoint;
+import java.util.function.ObjLongConsumer;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.protocol.frame.FrameSession;
@@ -15,19 +17,19 @@ import java.util.Optional;
 final class SessionGaps {
     private static final int MAX_SESSIONS = 1_024;
 
-    private final RoomId room;
-    private final ClientListener listener;
+    private final ObjLongConsumer<Endpoint> onMissing;
+
     /** The greatest number of each session, least recently used session first. */
     private final Map<FrameSession, Long> greatest = new LinkedHashMap<>(16, 0.75f, true);
 
-    SessionGaps(RoomId room, ClientListener listener) {
-        this.room = room;
-        this.listener = listener;
+    /** @param onMissing receives a sender, and the minimum number of its frames that are missing */
+    SessionGaps(ObjLongConsumer<Endpoint> onMissing) {
+        this.onMissing = onMissing;
     }
 
     /** Returns an instance for reading the past, before whose first frame others were received. */
     SessionGaps forPast(Optional<ReplayMarks> before) {
-        SessionGaps past = new SessionGaps(room, listener);
+        SessionGaps past = new SessionGaps(onMissing);
         before.ifPresent(marks -> marks.sessions().forEach(mark -> past.greatest.put(mark.session(), mark.greatest())));
         return past;
     }
@@ -43,7 +45,7 @@ final class SessionGaps {
     void note(FrameHeader header) {
         Long before = greatest.get(header.session());
         if (before != null && header.number() > before + 1) {
-            listener.onMissing(room, header.sender(), header.number() - before - 1);
+            onMissing.accept(header.sender(), header.number() - before - 1);
         }
         if (before == null || header.number() > before) {
             greatest.put(header.session(), header.number());

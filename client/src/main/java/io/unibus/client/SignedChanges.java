@@ -1,5 +1,8 @@
 package io.unibus.client;
 
+import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.frame.EpochFrameKey;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
@@ -42,7 +45,7 @@ import java.util.stream.Collectors;
  * sealed keys that belong to it. When another change came first, it is verified and this one is repeated on top.
  * Thread-safe.
  */
-final class SignedChanges {
+final class SignedChanges implements EpochKeySource {
     /** The problem codes of changes that were based on an outdated state of the room. */
     private static final Set<String> RACES = Set.of("chain-conflict", "epoch-conflict", "keys-do-not-cover-members");
 
@@ -314,6 +317,22 @@ final class SignedChanges {
                     .findFirst();
             taken.ifPresent(chains::accept);
             return taken.map(result);
+        }
+    }
+
+    @Override
+    public EpochFrameKey frameKey(VerifiedChain chain, RoomLink epochLink) {
+        Epoch epoch = epochLink.content().epoch();
+        RoomSecret secret = secret(chain, epoch);
+        byte[] bytes = secret.bytes();
+        try {
+            return EpochFrameKey.derive(epochLink, bytes);
+        } catch (MalformedException e) {
+            throw new RoomForgedException(
+                    chain.room(), "its key of epoch " + epoch + " is not the one that an owner committed to.");
+        } finally {
+            Arrays.fill(bytes, (byte) 0);
+            secret.wipe();
         }
     }
 }

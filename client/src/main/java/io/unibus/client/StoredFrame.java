@@ -3,43 +3,14 @@ package io.unibus.client;
 import java.time.Instant;
 
 /**
- * A frame of a room's history, as received from a node and not verified yet. Immutable as long as nobody changes its
- * bytes.
+ * A frame of a room's history, as received from a node and not verified yet.
+ *
+ * @param storedAt by the node's clock
+ * @param messageId the id that the sender gave it; may be empty
+ * @param bytes not copied, and never changed
  */
-final class StoredFrame {
-    private final long position;
-    private final Instant storedAt;
-    private final String messageId;
-    private final byte[] bytes;
-    private final long arrivedAt = System.nanoTime();
-
-    /** @param messageId the id that the sender gave it; may be empty */
-    StoredFrame(long position, Instant storedAt, String messageId, byte[] bytes) {
-        this.position = position;
-        this.storedAt = storedAt;
-        this.messageId = messageId;
-        this.bytes = bytes;
-    }
-
-    long position() {
-        return position;
-    }
-
-    Instant storedAt() {
-        return storedAt;
-    }
-
-    String messageId() {
-        return messageId;
-    }
-
-    /** Returns when this client got the frame, of {@link System#nanoTime}. */
-    long arrivedAt() {
-        return arrivedAt;
-    }
-
-    /** Returns the array of the frame, not a copy. */
-    byte[] bytes() {
-        return bytes;
-    }
+@SuppressWarnings("ArrayRecordComponent")
+record StoredFrame(long position, Instant storedAt, String messageId, byte[] bytes) {
+    /** The maximum length of a message's id. Longer ones, which only other programs choose, are ignored. */
+    static final int MAX_ID_LENGTH = 1_024;
 }

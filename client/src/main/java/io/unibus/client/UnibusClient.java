@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 
 /**
  * A peer on the bus: publishes and subscribes in the rooms of one identity, end-to-end encrypted. Finds all nodes of a
- * cluster through one, and switches to another when one is lost. Thread-safe. The creator closes it, which takes up to
- * 5 s to send waiting messages.
+ * cluster through one, and switches to another when one is lost. Thread-safe. The creator closes it, which takes at most
+ * 7 s.
  *
  * <pre>{@code
  * try (UnibusClient bus = UnibusClient.connect(URI.create("http://127.0.0.1:8420"), Path.of("echo.seed"))) {
@@ -31,46 +31,16 @@ import java.util.function.Consumer;
  * }</pre>
  */
 public final class UnibusClient implements AutoCloseable {
-    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(30);
-    private static final Duration TICK_INTERVAL = Duration.ofMillis(250);
-    private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration OPEN_LIMIT = Duration.ofSeconds(5);
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(5);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
-
-    private final ClientConfig config;
     private final ControlPlaneClient control;
     private final Rooms rooms;
+    private final ClientEngine engine;
     private final RoomDirectory directory;
-    private final RoomChannels channels;
-    private final MarkKeeper marks;
-    private final BusSession session;
-    private final OutboxSender sender;
-    private final ClientTimer timer;
-    private final ExecutorService ownThreads;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private boolean closed;
 
-    UnibusClient(ClientConfig config) {
-        this.config = config;
-        this.control = config.controlPlane();
-        this.rooms = new Rooms(control, config.identity(), config.pins());
-        this.ownThreads = ClientThreads.cached("unibus-room");
-        this.timer = new ClientTimer(2, this::failed);
-        this.directory = new RoomDirectory(
-                endpoint(), control, rooms.chains(), config.memory(), this::connected, config.listener());
-        this.session = new BusSession(config, timer, directory, this::failed);
-        this.sender = new OutboxSender(session.bus(), this::failed);
-        this.marks = new MarkKeeper(config.memory());
-        this.channels = new RoomChannels(
-                config,
-                rooms,
-                session.bus(),
-                sender,
-                marks,
-                ownThreads,
-                room -> session.scheduleOpen(List.of(room), Duration.ZERO),
-                this::failed);
+    UnibusClient(ControlPlaneClient control, Rooms rooms, ClientEngine engine) {
+        this.control = control;
+        this.rooms = rooms;
+        this.engine = engine;
+        this.directory = engine.directory();
     }
 
     /**
@@ -92,37 +62,9 @@ public final class UnibusClient implements AutoCloseable {
         return new UnibusClientBuilder(url);
     }
 
-    /** Connects, and subscribes to the joined rooms. */
-    void start() {
-        session.open();
-        sender.start();
-        directory.update();
-        timer.repeat(REFRESH_INTERVAL, this::refresh);
-        timer.repeat(SAVE_INTERVAL, marks::save);
-        timer.repeat(
-                TICK_INTERVAL,
-                () -> directory.channels().forEach(room -> room.flow().tick()));
-    }
-
-    private void refresh() {
-        session.checkConnection();
-        try {
-            session.fetchNodes();
-            directory.update();
-            directory.channels().forEach(RoomChannel::refresh);
-            directory.channels().forEach(room -> room.flow().reconnected());
-        } catch (ClientException e) {
-            ClientLog.debug("cannot refresh the rooms yet: {0}", e.getMessage());
-        }
-    }
-
-    private RoomChannel connected(RoomRef room) {
-        return channels.connect(room);
-    }
-
     /** Returns the endpoint of this client. */
     public Endpoint endpoint() {
-        return config.identity().endpoint();
+        return control.caller();
     }
 
     /** Creates an encrypted room without history, with this identity as its owner. */
@@ -153,9 +95,9 @@ public final class UnibusClient implements AutoCloseable {
      * @throws ProblemException {@code room-not-found} when this identity is not a member
      */
     public BusRoom room(RoomId room) {
-        RoomChannel channel = directory.join(room);
-        channel.awaitOpen(OPEN_LIMIT);
-        return new BusRoom(channel, rooms);
+        JoinedRoom joined = directory.join(room);
+        joined.awaitGrant();
+        return new BusRoom(joined, rooms);
     }
 
     /** Returns a room by its subject, or its id in text, as {@link Rooms#find} finds it; see {@link #room(RoomId)}. */
@@ -169,7 +111,6 @@ public final class UnibusClient implements AutoCloseable {
      */
     public void acceptInvitationsFrom(Endpoint... endpoints) {
         directory.acceptInvitationsFrom(List.of(endpoints));
-        session.scheduleUpdate();
     }
 
     /**
@@ -185,7 +126,7 @@ public final class UnibusClient implements AutoCloseable {
      * Calls it again, with a new {@link BusRoom}, when a room that was broken is joined again.
      */
     public void onRoom(Consumer<BusRoom> handler) {
-        directory.onRoom(channel -> handler.accept(new BusRoom(channel, rooms)));
+        directory.onRoom(room -> handler.accept(new BusRoom(room, rooms)));
     }
 
     /** Leaves a room, or declines an invitation to it; see {@link Rooms#remove}. */
@@ -213,7 +154,7 @@ public final class UnibusClient implements AutoCloseable {
         Thread closer = new Thread(this::close, "unibus-client-end");
         Runtime.getRuntime().addShutdownHook(closer);
         try {
-            ended.join();
+            engine.ended().join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof ClientException failure) {
                 throw failure;
@@ -233,80 +174,16 @@ public final class UnibusClient implements AutoCloseable {
      * own end.
      */
     public void stop() {
-        ended.complete(null);
-    }
-
-    private void failed(Throwable failure) {
-        if (ended.completeExceptionally(failure)) {
-            if (!(failure instanceof ClientException)) {
-                ClientLog.warn("the client ends after a fault", failure);
-            }
-            Thread closer = new Thread(this::close, "unibus-client-end");
-            closer.setDaemon(true);
-            closer.start();
-        }
+        engine.ended().complete(true);
     }
 
     /**
      * Ends the client. Waits for at most 5 s until running handlers have returned and waiting messages, theirs included,
-     * were sent. Receipts of unsent messages fail. Idempotent.
+     * were sent, and for at most 2 s more until its threads have ended. Receipts of unsent messages fail. Idempotent.
      */
     @Override
-    public synchronized void close() {
-        if (closed) {
-            return;
-        }
-        closed = true;
-        boolean interrupted = Thread.interrupted(); // an interrupt must not keep the client from closing everything
-        try {
-            directory.stopHandlers();
-            interrupted |= isInterruptedIn(this::awaitQuiet);
-            sender.close();
-            interrupted |=
-                    isInterruptedIn(() -> timer.close(CLOSE_LIMIT)); // its tasks may hold the lock of the directory
-            directory.close();
-            session.close();
-            ownThreads.shutdown();
-            interrupted |= isInterruptedIn(this::awaitHandlers);
-            marks.saveAtEnd();
-        } finally {
-            timer.close();
-            ownThreads.shutdownNow();
-            config.close();
-            ended.complete(null);
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
-    private interface ClosingStep {
-        void run() throws InterruptedException;
-    }
-
-    private static boolean isInterruptedIn(ClosingStep step) {
-        try {
-            step.run();
-            return false;
-        } catch (InterruptedException e) {
-            return true;
-        }
-    }
-
-    private void awaitHandlers() throws InterruptedException {
-        if (!ownThreads.awaitTermination(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-            ownThreads.shutdownNow();
-        }
-    }
-
-    private void awaitQuiet() throws InterruptedException {
-        long deadline = System.nanoTime() + CLOSE_LIMIT.toNanos();
-        while (!ended.isCompletedExceptionally()
-                && System.nanoTime() - deadline < 0
-                && (directory.channels().stream().anyMatch(RoomChannel::isHandling)
-                        || directory.channels().stream().anyMatch(RoomChannel::hasUnsent))) {
-            Thread.sleep(POLL_INTERVAL.toMillis());
-        }
+    public void close() {
+        engine.close();
     }
 
     @Override

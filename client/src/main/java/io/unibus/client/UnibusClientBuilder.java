@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.protocol.BusSubjects;
+import java.security.SecureRandom;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +24,7 @@ public final class UnibusClientBuilder {
     private @Nullable Identity identity;
     private @Nullable Path stateDirectory;
     private boolean stateless;
+    private boolean opensAll = true;
     private Optional<SSLContext> tls = Optional.empty();
     private Optional<Executor> threads = Optional.empty();
     private ClientListener listener = ClientListener.LOGGING;
@@ -119,6 +122,16 @@ public final class UnibusClientBuilder {
     }
 
     /**
+     * Opens only the rooms that the program names with {@link UnibusClient#room} or creates, and reports nothing of others.
+     * Rooms that were joined before stay closed, and invitations are neither listed nor accepted. For programs that do one
+     * thing in one room, with an identity that is in many.
+     */
+    public UnibusClientBuilder onlyNamedRooms() {
+        opensAll = false;
+        return this;
+    }
+
+    /**
      * Connects; see {@link UnibusClient#connect}.
      *
      * @throws IllegalStateException when the identity is missing, or neither {@link #state} nor {@link #stateless}
@@ -136,46 +149,43 @@ public final class UnibusClientBuilder {
         }
         ControlPlaneClient control = ControlPlaneClient.of(url, known, tls, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
         control.addNodes(others);
-        ClientListener guarded = new GuardedListener(listener);
-        if (stateless || directory == null) {
-            ClientLog.info("nothing is stored: each room is trusted on first use");
-            return start(new ClientConfig(
-                    known,
-                    control,
-                    tls,
-                    Optional.empty(),
-                    new MemoryPins(),
-                    new TransientRoomMemory(),
-                    guarded,
-                    threads,
-                    outboxBytes,
-                    overflow));
-        }
-        StateDirectory state = StateDirectory.open(directory, STATE_PATIENCE);
-        return start(new ClientConfig(
-                known,
-                control,
-                tls,
-                Optional.of(state),
-                state.pins(),
-                state.memory(),
-                guarded,
-                threads,
-                outboxBytes,
-                overflow));
+        BusLink.Connector bus = NatsLink.connector(
+                new BusLogin(known, UnibusClientBuilder::warnOfForeignNonce), BusSubjects.inbox(known.endpoint()), tls);
+        return connect(known, control, bus, openState(stateless ? null : directory), new ThreadRuntime(threads));
     }
 
-    private static UnibusClient start(ClientConfig config) {
-        UnibusClient client = new UnibusClient(config);
-        boolean started = false;
-        try {
-            client.start();
-            started = true;
-            return client;
-        } finally {
-            if (!started) {
-                client.close();
-            }
+    private static ClientState openState(@Nullable Path directory) {
+        if (directory == null) {
+            ClientLog.info("nothing is stored: each room is trusted on first use");
+            return new ClientState(new MemoryPins(), new TransientRoomMemory(), () -> {});
         }
+        StateDirectory state = StateDirectory.open(directory, STATE_PATIENCE);
+        return new ClientState(state.pins(), state.memory(), state::close);
+    }
+
+    private static void warnOfForeignNonce() {
+        ClientLog.warn("the bus asked to sign something that is not a nonce, and nothing was signed: do not trust"
+                + " this node, and ask its operator");
+    }
+
+    /** Connects through a control plane, a bus, a state and a clock that the caller provides, as a simulation does. */
+    UnibusClient connect(
+            Identity known, ControlPlaneClient control, BusLink.Connector bus, ClientState state, ClientRuntime runtime) {
+        Rooms rooms = new Rooms(control, known, state.pins());
+        ClientEngine engine = new ClientEngine(new ClientEngine.Setup(
+                new EncryptedRoomCodec.FrameSigner(known.endpoint(), known::sign, new SecureRandom()),
+                rooms.changes(),
+                rooms.chains(),
+                control.routes(),
+                bus,
+                runtime,
+                state.memory(),
+                new GuardedListener(listener),
+                outboxBytes,
+                overflow,
+                opensAll,
+                state.release()));
+        engine.start();
+        return new UnibusClient(control, rooms, engine);
     }
 }

@@ -17,7 +17,7 @@ final class HistoryPageTest {
                 .put(record(5, "id-5", new byte[] {1, 2}))
                 .put(record(9, "", new byte[0]))
                 .array();
-        HistoryPage page = HistoryPage.parse(Arrays.copyOf(records, 8 + 8 + 2 + 4 + 4 + 2 + 8 + 8 + 2 + 4), 4, 10, 12);
+        HistoryPage page = HistoryPage.parse(Arrays.copyOf(records, 8 + 8 + 2 + 4 + 4 + 2 + 8 + 8 + 2 + 4), 4, 10, 1, 12);
 
         assertThat(page.last()).isEqualTo(12);
         assertThat(page.through()).isEqualTo(10);
@@ -33,7 +33,7 @@ final class HistoryPageTest {
 
     @Test
     void nothingIsReadBeyondTheEnd() {
-        HistoryPage page = HistoryPage.parse(new byte[0], Long.MAX_VALUE - 1, 7, 7);
+        HistoryPage page = HistoryPage.parse(new byte[0], Long.MAX_VALUE - 1, 7, 1, 7);
 
         assertThat(page.last()).isEqualTo(7);
         assertThat(page.hasMore()).isFalse();
@@ -74,7 +74,7 @@ final class HistoryPageTest {
             byte[] bytes = new byte[random.nextInt(80)];
             random.nextBytes(bytes);
             try {
-                HistoryPage.parse(bytes, 0, 0, 0);
+                HistoryPage.parse(bytes, 0, 0, 0, 0);
             } catch (UnexpectedAnswerException e) {
                 assertThat(e).hasMessageContaining("history");
             }
@@ -83,7 +83,7 @@ final class HistoryPageTest {
 
     private static void assertRefused(byte[] records, long after) {
         assertThatExceptionOfType(UnexpectedAnswerException.class)
-                .isThrownBy(() -> HistoryPage.parse(records, after, 0, 0));
+                .isThrownBy(() -> HistoryPage.parse(records, after, 0, 0, 0));
     }
 
     private static byte[] record(long position, String id, byte[] frame) {

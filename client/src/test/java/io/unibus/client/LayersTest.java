@@ -19,7 +19,7 @@ final class LayersTest {
         noClasses()
                 .that()
                 .haveNameNotMatching(
-                        ".*[.](Bus(Connection|Login|Session)|FilteredDataPort|OutgoingFrame|RoomChannel)([$].*)?")
+                        ".*[.](Bus(Link|Login)|NatsLink|NodeFinder|FilteredDataPort)([$].*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.nats..")

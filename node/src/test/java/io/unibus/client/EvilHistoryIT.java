@@ -158,7 +158,7 @@ final class EvilHistoryIT {
     void whatIsLeftOutOfAHistoryIsTold() throws Exception {
         bus.onNext(logged, packet -> List.of());
         scene.evil.answer(
-                "GET /rooms/[^/]+/history", (request, truth) -> without(2, HistoryPage.parse(truth, 0, 0, 0)));
+                "GET /rooms/[^/]+/history", (request, truth) -> without(2, HistoryPage.parse(truth, 0, 0, 0, 0)));
 
         scene.say("left out");
         scene.say("after it");
@@ -176,7 +176,7 @@ final class EvilHistoryIT {
         bob.awaitShown("after it");
         assertThat(bob.missing()).isZero();
         scene.evil.answer(
-                "GET /rooms/[^/]+/history", (request, truth) -> without(2, HistoryPage.parse(truth, 0, 0, 0)));
+                "GET /rooms/[^/]+/history", (request, truth) -> without(2, HistoryPage.parse(truth, 0, 0, 0, 0)));
 
         assertThat(scene.victim.history(From.beginning()))
                 .extracting(RoomMessage::text)
@@ -288,7 +288,7 @@ final class EvilHistoryIT {
         publish("another-id", order);
         scene.say("the end");
         scene.evil.answer(
-                "GET /rooms/[^/]+/history", (request, truth) -> without(2, HistoryPage.parse(truth, 0, 0, 0)));
+                "GET /rooms/[^/]+/history", (request, truth) -> without(2, HistoryPage.parse(truth, 0, 0, 0, 0)));
 
         BusRoom returned = bob.connect(scene.evil.http()).room(scene.room.id());
         returned.subscribe(From.saved("orders"), message -> handled.add(message.text()));

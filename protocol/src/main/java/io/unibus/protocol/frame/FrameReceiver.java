@@ -56,20 +56,26 @@ public final class FrameReceiver implements AutoCloseable {
     public synchronized ReceivedFrame receive(SealedFrame frame, Instant now, long nanoTime)
             throws FrameRefusedException {
         FrameRules.requireTime(frame.header(), now);
-        return receiveLive(frame, nanoTime);
+        KnownChain.CurrentEpoch current = chain.currentEpoch(nanoTime);
+        forgetBeforePreviousOf(current.epoch());
+        return decide(frame, header -> {
+            FrameRules.requireLiveEpoch(header, current.epoch(), current.age());
+            FrameRules.requireStillMember(header, chain);
+        });
     }
 
     /**
-     * Decides about a live frame in a room with history: like {@link #receive}, but without a check of its time.
+     * Decides about a live frame in a room with history: like {@link #receivePast}, except that its sender must still be a
+     * member. No clock counts, so a reader that was paused gets the same frames as one that was not.
      *
-     * @param progress of the missed frames that are read from the history between live ones
      * @throws FrameRefusedException when it is refused
      */
-    public synchronized ReceivedFrame receiveStored(SealedFrame frame, EpochProgress progress, long nanoTime)
+    public synchronized ReceivedFrame receiveStored(SealedFrame frame, EpochProgress progress)
             throws FrameRefusedException {
-        ReceivedFrame received = receiveLive(frame, nanoTime);
-        progress.note(frame.header());
-        return received;
+        return receiveInOrder(frame, progress, header -> {
+            progress.requireCurrentEpoch(header);
+            FrameRules.requireStillMember(header, chain);
+        });
     }
 
     /**
@@ -80,19 +86,15 @@ public final class FrameReceiver implements AutoCloseable {
      */
     public synchronized ReceivedFrame receivePast(SealedFrame frame, EpochProgress progress)
             throws FrameRefusedException {
-        ReceivedFrame received = decide(frame, progress::requireCurrentEpoch);
+        return receiveInOrder(frame, progress, progress::requireCurrentEpoch);
+    }
+
+    private ReceivedFrame receiveInOrder(SealedFrame frame, EpochProgress progress, EpochRule rule)
+            throws FrameRefusedException {
+        ReceivedFrame received = decide(frame, rule);
         progress.note(frame.header());
         progress.latestEpoch().ifPresent(this::forgetBeforePreviousOf);
         return received;
-    }
-
-    private ReceivedFrame receiveLive(SealedFrame frame, long nanoTime) throws FrameRefusedException {
-        KnownChain.CurrentEpoch current = chain.currentEpoch(nanoTime);
-        forgetBeforePreviousOf(current.epoch());
-        return decide(frame, header -> {
-            FrameRules.requireLiveEpoch(header, current.epoch(), current.age());
-            FrameRules.requireStillMember(header, chain);
-        });
     }
 
     /** Forgets the epochs before the previous one, whose frames are always refused. */

@@ -46,24 +46,6 @@ public final class FrameRules {
     }
 
     /**
-     * Requires that a frame of a history was not sealed long before its receiver began to listen, and so cannot be a
-     * replay of one that it never received.
-     *
-     * @param begun when the receiver began, by its clock
-     * @throws FrameRefusedException as {@link FrameRefusal#TOO_OLD}
-     */
-    public static void requireSealedSince(FrameHeader header, Instant begun) throws FrameRefusedException {
-        if (header.time().isBefore(begun.minus(MAX_CLOCK_DIFFERENCE))) {
-            throw new FrameRefusedException(
-                    FrameRefusal.TOO_OLD,
-                    "The frame is new in the history, but was sealed at " + header.time() + " by the clock of "
-                            + header.sender() + ", more than " + MAX_CLOCK_DIFFERENCE.toSeconds()
-                            + " s before this client began to listen: it is a replay, or one of the two clocks is"
-                            + " wrong.");
-        }
-    }
-
-    /**
      * Requires that a frame belongs to the current epoch or, for 60 s after a rekey, to the previous one.
      *
      * @param current by the receiver's chain

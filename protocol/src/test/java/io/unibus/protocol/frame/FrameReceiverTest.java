@@ -94,8 +94,8 @@ final class FrameReceiverTest {
                 new ForgedFrame(room, ALICE).number(2).at(NOW.plusSeconds(301)).sealed();
         assertRefused(FrameRefusal.TOO_OLD, () -> receiver.receive(old, NOW, 0));
         assertRefused(FrameRefusal.CLOCK_AHEAD, () -> receiver.receive(ahead, NOW, 0));
-        assertThat(receiver.receiveStored(old, missed, 0).place()).isEqualTo(NumberPlace.NEXT);
-        assertThat(receiver.receiveStored(ahead, missed, 0).place()).isEqualTo(NumberPlace.NEXT);
+        assertThat(receiver.receiveStored(old, missed).place()).isEqualTo(NumberPlace.NEXT);
+        assertThat(receiver.receiveStored(ahead, missed).place()).isEqualTo(NumberPlace.NEXT);
     }
 
     @Test
@@ -115,8 +115,17 @@ final class FrameReceiverTest {
                 .isEqualTo(NumberPlace.NEXT);
         late.number(2);
         assertRefused(FrameRefusal.EPOCH_OVER, () -> receiver.receive(late.sealed(), NOW, REKEYED + MINUTE + 1));
-        assertRefused(
-                FrameRefusal.EPOCH_OVER, () -> receiver.receiveStored(late.sealed(), missed, REKEYED + MINUTE + 1));
+    }
+
+    @Test
+    void storedFrameIsAcceptedHoweverManyRekeysItsReaderKnows() throws FrameRefusedException {
+        ForgedFrame early = new ForgedFrame(room, BOB);
+        rekey();
+        rekey();
+        assertThat(receiver.receiveStored(early.sealed(), missed).place()).isEqualTo(NumberPlace.NEXT);
+        receiver.receiveStored(new ForgedFrame(room, ALICE).sealed(), missed);
+        early.number(2);
+        assertRefused(FrameRefusal.EPOCH_OVER, () -> receiver.receiveStored(early.sealed(), missed));
     }
 
     @Test
@@ -156,7 +165,7 @@ final class FrameReceiverTest {
         room.rekey(ALICE, CAROL);
         chain.append(room.state(), REKEYED);
         assertRefused(FrameRefusal.SENDER_REMOVED, () -> receiver.receive(carols.sealed(), NOW, REKEYED));
-        assertRefused(FrameRefusal.SENDER_REMOVED, () -> receiver.receiveStored(carols.sealed(), missed, REKEYED));
+        assertRefused(FrameRefusal.SENDER_REMOVED, () -> receiver.receiveStored(carols.sealed(), missed));
         assertThat(receiver.receive(bobs.sealed(), NOW, REKEYED).place()).isEqualTo(NumberPlace.NEXT);
     }
 
