@@ -9,11 +9,9 @@ import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.MessageType;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -84,7 +82,8 @@ public final class BusRoom {
      * @throws ProblemException {@code room-without-history} when the room has none and the position is not now
      */
     public RoomSubscription subscribe(From from, Consumer<RoomMessage> handler) {
-        return new RoomSubscription(room.messages().input().subscribe(from.start(), message -> handler.accept(new RoomMessage(message))));
+        return new RoomSubscription(
+                room.messages().input().subscribe(from.start(), message -> handler.accept(new RoomMessage(message))));
     }
 
     /**

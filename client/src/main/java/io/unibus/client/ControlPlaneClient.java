@@ -355,6 +355,5 @@ public final class ControlPlaneClient {
         public HistoryPage history(RoomId room, long after, int limit) {
             return ControlPlaneClient.this.history(room, after, limit);
         }
-
     }
 }

@@ -46,7 +46,8 @@ final class EncryptedHistoryDecoder implements HistoryDecoder {
                 place,
                 () -> place.replay() ? receiver.receivePast(frame, progress) : receiver.receiveStored(frame, progress));
         Epoch epoch = frame.header().epoch();
-        if (!hasAccepted && begunBefore.filter(known -> known.compareTo(epoch) >= 0).isEmpty()) {
+        if (!hasAccepted
+                && begunBefore.filter(known -> known.compareTo(epoch) >= 0).isEmpty()) {
             begunBefore = Optional.of(epoch);
         }
         hasAccepted = true;
@@ -64,7 +65,9 @@ final class EncryptedHistoryDecoder implements HistoryDecoder {
             FrameHeader header = SealedFrame.parse(stored.bytes()).header();
             replays.requireNew(header);
             return header.time().isBefore(stored.storedAt().minus(FrameRules.MAX_CLOCK_DIFFERENCE))
-                    || begunBefore.filter(epoch -> header.epoch().compareTo(epoch) < 0).isPresent();
+                    || begunBefore
+                            .filter(epoch -> header.epoch().compareTo(epoch) < 0)
+                            .isPresent();
         } catch (FrameRefusedException e) {
             return false; // whatever came earlier
         }

@@ -127,7 +127,8 @@ final class EncryptedRoomCodec implements RoomCodec {
 
     @Override
     public HistoryDecoder checking() {
-        return new EncryptedHistoryDecoder(judge, new ReplayGuard(), new SessionGaps((sender, frames) -> {}), Optional.empty());
+        return new EncryptedHistoryDecoder(
+                judge, new ReplayGuard(), new SessionGaps((sender, frames) -> {}), Optional.empty());
     }
 
     @Override

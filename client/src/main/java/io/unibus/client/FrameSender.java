@@ -1,10 +1,10 @@
 package io.unibus.client;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -105,10 +105,12 @@ final class FrameSender implements AutoCloseable {
             confirm();
         } else if (!confirmationScheduled) {
             confirmationScheduled = true;
-            runtime.schedule(CONFIRMATION_DELAY, () -> tasks.add(() -> {
-                confirmationScheduled = false;
-                confirm();
-            }));
+            runtime.schedule(
+                    CONFIRMATION_DELAY,
+                    () -> tasks.add(() -> {
+                        confirmationScheduled = false;
+                        confirm();
+                    }));
         }
     }
 
@@ -123,7 +125,8 @@ final class FrameSender implements AutoCloseable {
                     window = isSlow ? Math.max(MIN_WINDOW, window / 2) : Math.min(MAX_WINDOW, window * 2);
                 }
                 List<SentFrame> confirmed = takeUnconfirmed();
-                receiptsAwaited = confirmed.stream().anyMatch(sent -> sent.frame().isAwaited());
+                receiptsAwaited =
+                        confirmed.stream().anyMatch(sent -> sent.frame().isAwaited());
                 confirmed.forEach(sent -> sent.frame().complete(new Receipt(OptionalLong.empty())));
                 return;
             }

@@ -86,7 +86,8 @@ public final class From {
         ReadStart other = first.start;
         if (other.savedAs().isPresent() || other.maxAge().isPresent()) {
             throw new IllegalArgumentException(
-                    "a first start begins now, at the beginning, after a position or some time ago, and not at " + first);
+                    "a first start begins now, at the beginning, after a position or some time ago, and not at "
+                            + first);
         }
         return new From(new ReadStart(other.kind(), other.after(), other.ago(), start.savedAs(), start.maxAge()));
     }
@@ -110,6 +111,7 @@ public final class From {
         String place = start.savedAs()
                 .map(name -> "saved " + name + (start.kind() == ReadStart.Kind.NOW ? "" : ", or else " + first))
                 .orElse(first);
-        return "From[" + place + start.maxAge().map(age -> ", not older than " + age).orElse("") + "]";
+        return "From[" + place
+                + start.maxAge().map(age -> ", not older than " + age).orElse("") + "]";
     }
 }

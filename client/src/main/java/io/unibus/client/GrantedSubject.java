@@ -1,6 +1,5 @@
 package io.unibus.client;
 
-
 /** A subject that a {@link BusSession} keeps subscribed on every link. Its methods must not block. */
 interface GrantedSubject {
     /** Returns the subject to subscribe to. */

@@ -103,7 +103,8 @@ final class HistoryCursor implements AutoCloseable {
         if (!differs && lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
             throw new UnreachableException("the node does not know position " + reached + " of the history yet");
         }
-        long common = anchor.map(known -> context.pages().before(known.storedAt().plusMillis(1)))
+        long common = anchor.map(
+                        known -> context.pages().before(known.storedAt().plusMillis(1)))
                 .orElse(probe.last());
         common = Math.min(common, differs ? probed - 1 : reached - 1);
         position = anchor.isEmpty() && missesNothing ? probe.beginning() : common;

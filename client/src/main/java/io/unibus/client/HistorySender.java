@@ -69,7 +69,8 @@ final class HistorySender implements FrameSource {
         this.permit = permit;
         this.sender = sender;
         this.runtime = runtime;
-        this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, ClientFailures.despiteRefusals(this::inquire), onFailure);
+        this.inquiry = new SerialTask(
+                runtime, ClientRuntime.Work.REQUESTS, ClientFailures.despiteRefusals(this::inquire), onFailure);
     }
 
     @Override
@@ -269,7 +270,8 @@ final class HistorySender implements FrameSource {
         OptionalLong seen;
         synchronized (this) {
             seen = finding instanceof FrameLookup.Finding.Expired ? arrivedAt : OptionalLong.empty();
-            if (finding instanceof FrameLookup.Finding.HistoryShorter && lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
+            if (finding instanceof FrameLookup.Finding.HistoryShorter
+                    && lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
                 throw new UnreachableException("the node does not know the end of the history yet");
             }
         }

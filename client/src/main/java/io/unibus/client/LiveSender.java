@@ -1,7 +1,6 @@
 package io.unibus.client;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;

@@ -28,13 +28,15 @@ final class MarkKeeper {
     void saveSoon(Runnable save) {
         if (!isScheduled) {
             isScheduled = true;
-            runtime.schedule(SAVE_DELAY, () -> inbox.add(() -> {
-                isScheduled = false;
-                save.run();
-                if (hasFailed) {
-                    saveSoon(save);
-                }
-            }));
+            runtime.schedule(
+                    SAVE_DELAY,
+                    () -> inbox.add(() -> {
+                        isScheduled = false;
+                        save.run();
+                        if (hasFailed) {
+                            saveSoon(save);
+                        }
+                    }));
         }
     }
 

@@ -1,12 +1,8 @@
 package io.unibus.client;
 
-import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The messages of a room's history, up to the last one at the time of the request. Frames are fetched while iterating,

@@ -39,7 +39,9 @@ final class MessageSubscriber {
     boolean wants(DecodedMessage message) {
         return !isClosed()
                 && isAhead(message.position())
-                && maxAge.filter(age -> message.origin().sentAt().isBefore(clock.instant().minus(age)))
+                && maxAge.filter(age -> message.origin()
+                                .sentAt()
+                                .isBefore(clock.instant().minus(age)))
                         .isEmpty();
     }
 

@@ -223,7 +223,9 @@ final class NatsLink implements BusLink {
 
         private static Optional<Instant> time(@Nullable String text) {
             try {
-                return Optional.ofNullable(text).map(Instant::parse).map(time -> Instant.ofEpochMilli(time.toEpochMilli()));
+                return Optional.ofNullable(text)
+                        .map(Instant::parse)
+                        .map(time -> Instant.ofEpochMilli(time.toEpochMilli()));
             } catch (DateTimeParseException | ArithmeticException e) {
                 return Optional.empty();
             }

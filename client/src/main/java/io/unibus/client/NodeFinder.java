@@ -44,7 +44,8 @@ final class NodeFinder {
     List<URI> buses(String lost) {
         URI preferred = control.preferred();
         return nodes.get().stream()
-                .sorted(Comparator.comparing((BusNode node) -> node.nats().toString().equals(lost))
+                .sorted(Comparator.comparing(
+                                (BusNode node) -> node.nats().toString().equals(lost))
                         .thenComparing(node -> !node.http().equals(preferred)))
                 .map(BusNode::nats)
                 .toList();

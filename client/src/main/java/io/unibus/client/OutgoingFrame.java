@@ -1,12 +1,10 @@
 package io.unibus.client;
 
-import io.nats.client.impl.Headers;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /** A frame made from published messages, kept until its outcome is known. Immutable. */
 final class OutgoingFrame {

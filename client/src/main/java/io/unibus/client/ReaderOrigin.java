@@ -17,12 +17,14 @@ final class ReaderOrigin {
     private OptionalLong last = OptionalLong.empty();
 
     /** Reads the saved position, last, since a subscription may be moving it and what belongs to it. */
-    ReaderOrigin(HistoryCursor.Context context, ReadStart start, Optional<PositionStore> saved, FrameInput.Parts parts) {
+    ReaderOrigin(
+            HistoryCursor.Context context, ReadStart start, Optional<PositionStore> saved, FrameInput.Parts parts) {
         this.context = context;
         this.start = start;
         this.saved = saved;
         this.calledAt = parts.runtime().instant();
-        this.marks = saved.flatMap(reader -> reader.marks().or(() -> parts.memory().marks(parts.room())));
+        this.marks =
+                saved.flatMap(reader -> reader.marks().or(() -> parts.memory().marks(parts.room())));
         this.anchor = saved.flatMap(PositionStore::anchor).flatMap(FrameAnchor::decode);
         this.after = saved.flatMap(PositionStore::read);
         this.wasSaved = after.isPresent();

@@ -43,7 +43,8 @@ final class RoomDirectory {
         this.opener = opener;
         this.client = client;
         this.opensAll = opensAll;
-        this.updating = new SerialTask(client.runtime(), ClientRuntime.Work.REQUESTS, this::tryUpdate, client.onFatal());
+        this.updating =
+                new SerialTask(client.runtime(), ClientRuntime.Work.REQUESTS, this::tryUpdate, client.onFatal());
     }
 
     /** Opens the rooms that were joined before, and waits for them. */
@@ -171,7 +172,8 @@ final class RoomDirectory {
             }
             listedMeanwhile.remove(room.roomId());
             boolean wasJoined = joined.contains(room.roomId()) || entry.orElse(null) instanceof RoomTable.Entry.Joined;
-            if (entry.orElse(null) instanceof RoomTable.Entry.Joined open && !open.room().isClosed()) {
+            if (entry.orElse(null) instanceof RoomTable.Entry.Joined open
+                    && !open.room().isClosed()) {
                 open.room().listedWith(room.epoch());
             } else if (entry.map(known -> isWorthALook(known, room, wasJoined)).orElse(opensAll)) {
                 table.claim(room.roomId(), entry).ifPresent(claim -> examineSoon(claim, room, wasJoined));
@@ -181,7 +183,10 @@ final class RoomDirectory {
 
     private boolean isWorthALook(RoomTable.Entry entry, MemberRoom listed, boolean wasJoined) {
         if (entry instanceof RoomTable.Entry.Joined closed) {
-            return closed.room().closeReason().filter(ClientFailures::isOfCircumstances).isPresent();
+            return closed.room()
+                    .closeReason()
+                    .filter(ClientFailures::isOfCircumstances)
+                    .isPresent();
         }
         if (entry instanceof RoomTable.Entry.Invited invited) {
             return wasJoined || !invited.listed().equals(listed) || isAccepted(invited.invitation());

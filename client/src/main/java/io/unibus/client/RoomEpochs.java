@@ -43,7 +43,8 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
 
     private boolean closed;
 
-    private RoomEpochs(Endpoint self, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime, ChainState state) {
+    private RoomEpochs(
+            Endpoint self, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime, ChainState state) {
         this.self = self;
         this.chains = chains;
         this.keySource = keySource;
@@ -106,7 +107,10 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
     /** Fetches like {@link #fetchLatest}, from a node that has first made sure with a quorum that it knows every link. */
     long fetchConfirmed() {
         long begun = nanoTime.getAsLong();
-        long known = chains.known(room()).map(VerifiedChain::head).orElseGet(chain::head).number();
+        long known = chains.known(room())
+                .map(VerifiedChain::head)
+                .orElseGet(chain::head)
+                .number();
         chains.requireQuorum(room(), known + 1);
         long last = fetchLatest();
         synchronized (this) {
@@ -197,7 +201,8 @@ final class RoomEpochs implements FrameKeySource, AutoCloseable {
 
     private void addKey(VerifiedChain verified, Epoch epoch) {
         RoomLink epochLink = verified.epochStart(epoch)
-                .flatMap(start -> chains.storedLinks(room(), start.link().number()).stream().findFirst())
+                .flatMap(start -> chains.storedLinks(room(), start.link().number()).stream()
+                        .findFirst())
                 .orElseThrow(() -> new RoomForgedException(
                         room(), "epoch " + epoch + " began with a link that is not known here."));
         EpochFrameKey key = keySource.frameKey(verified, epochLink);

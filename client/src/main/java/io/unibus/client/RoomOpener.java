@@ -46,7 +46,9 @@ final class RoomOpener {
     VerifiedRoom verify(MemberRoom listed) {
         Optional<BusLink> link = client.session().link();
         RoomId id = listed.roomId();
-        if (!listed.policy().encrypted() && !ChainRoomId.hasForm(id) && chains.known(id).isEmpty()) {
+        if (!listed.policy().encrypted()
+                && !ChainRoomId.hasForm(id)
+                && chains.known(id).isEmpty()) {
             RoomRef plain = new RoomRef(id, listed.subject(), listed.epoch(), listed.policy(), listed.role());
             return new VerifiedRoom(plain, Optional.empty(), link);
         }
@@ -64,8 +66,8 @@ final class RoomOpener {
         Optional<Endpoint> author = Optional.empty();
         for (RoomLink link : verified.chain().isPresent() ? chains.storedLinks(id, 1) : List.<RoomLink>of()) {
             boolean addsSelf = link.content().actions().stream()
-                    .anyMatch(action ->
-                            action instanceof LinkAction.Add && action.endpoint().equals(signer.endpoint()));
+                    .anyMatch(action -> action instanceof LinkAction.Add
+                            && action.endpoint().equals(signer.endpoint()));
             author = addsSelf ? Optional.of(link.content().author()) : author;
         }
         List<ChainMember> members = verified.chain()
@@ -80,8 +82,8 @@ final class RoomOpener {
         ClientRuntime runtime = client.runtime();
         HeadSightings sightings = new HeadSightings();
         Optional<ReplayGuard> guard = verified.chain().map(chain -> guardOf(chain.state()));
-        Optional<RoomEpochs> epochs =
-                verified.chain().map(chain -> RoomEpochs.open(signer.endpoint(), chain, chains, keys, runtime::nanoTime));
+        Optional<RoomEpochs> epochs = verified.chain()
+                .map(chain -> RoomEpochs.open(signer.endpoint(), chain, chains, keys, runtime::nanoTime));
         RoomCodec codec = epochs.isEmpty()
                 ? new PlainRoomCodec(id, client.sentIds()::contains, runtime)
                 : new EncryptedRoomCodec(

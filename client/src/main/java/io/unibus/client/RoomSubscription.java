@@ -1,10 +1,5 @@
 package io.unibus.client;
 
-import java.time.Duration;
-import java.time.InstantSource;
-import java.util.Optional;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A registered handler of a room's messages, called with one message after another until the subscription is closed.

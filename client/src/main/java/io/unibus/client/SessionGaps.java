@@ -1,14 +1,13 @@
 package io.unibus.client;
 
 import io.unibus.protocol.Endpoint;
-import java.util.function.ObjLongConsumer;
-import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.protocol.frame.FrameSession;
 import io.unibus.protocol.frame.ReplayMarks;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Detects missing frames by gaps in the numbers of those that are received, or read from a history in order. Not

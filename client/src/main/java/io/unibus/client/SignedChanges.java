@@ -1,13 +1,11 @@
 package io.unibus.client;
 
-import io.unibus.protocol.chain.RoomLink;
-import io.unibus.protocol.frame.EpochFrameKey;
-import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.InviteRequest;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RekeyRequest;
@@ -25,6 +23,8 @@ import io.unibus.protocol.chain.CreationNonce;
 import io.unibus.protocol.chain.LinkDraft;
 import io.unibus.protocol.chain.LinkOutcome;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.frame.EpochFrameKey;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;

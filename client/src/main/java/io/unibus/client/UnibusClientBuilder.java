@@ -1,9 +1,9 @@
 package io.unibus.client;
 
 import io.unibus.protocol.BusSubjects;
-import java.security.SecureRandom;
 import java.net.URI;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -170,7 +170,11 @@ public final class UnibusClientBuilder {
 
     /** Connects through a control plane, a bus, a state and a clock that the caller provides, as a simulation does. */
     UnibusClient connect(
-            Identity known, ControlPlaneClient control, BusLink.Connector bus, ClientState state, ClientRuntime runtime) {
+            Identity known,
+            ControlPlaneClient control,
+            BusLink.Connector bus,
+            ClientState state,
+            ClientRuntime runtime) {
         Rooms rooms = new Rooms(control, known, state.pins());
         ClientEngine engine = new ClientEngine(new ClientEngine.Setup(
                 new EncryptedRoomCodec.FrameSigner(known.endpoint(), known::sign, new SecureRandom()),

@@ -17,7 +17,8 @@ final class HistoryPageTest {
                 .put(record(5, "id-5", new byte[] {1, 2}))
                 .put(record(9, "", new byte[0]))
                 .array();
-        HistoryPage page = HistoryPage.parse(Arrays.copyOf(records, 8 + 8 + 2 + 4 + 4 + 2 + 8 + 8 + 2 + 4), 4, 10, 1, 12);
+        HistoryPage page =
+                HistoryPage.parse(Arrays.copyOf(records, 8 + 8 + 2 + 4 + 4 + 2 + 8 + 8 + 2 + 4), 4, 10, 1, 12);
 
         assertThat(page.last()).isEqualTo(12);
         assertThat(page.through()).isEqualTo(10);

@@ -18,8 +18,7 @@ final class LayersTest {
     void onlyTheTransportKnowsNats() {
         noClasses()
                 .that()
-                .haveNameNotMatching(
-                        ".*[.](Bus(Link|Login)|NatsLink|NodeFinder|FilteredDataPort)([$].*)?")
+                .haveNameNotMatching(".*[.](Bus(Link|Login)|NatsLink|NodeFinder|FilteredDataPort)([$].*)?")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.nats..")
