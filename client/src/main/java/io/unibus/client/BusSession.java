@@ -19,7 +19,7 @@ final class BusSession implements AutoCloseable {
     private static final Duration LONGEST_GRANT_DELAY = Duration.ofSeconds(5);
 
     /**
-     * The number of refused logins in a row that end the start although a node lets this identity in over HTTP. A single one
+     * The number of refused logins or certificates in a row that end the start although a node lets this identity in over HTTP. A single one
      * means nothing: a server that reloads its permissions refuses the logins that are under way.
      */
     private static final int MOST_REFUSED_LOGINS = 8;
@@ -182,7 +182,7 @@ final class BusSession implements AutoCloseable {
         synchronized (this) {
             if (state == State.STARTING) {
                 startFailure = Optional.of(explained);
-                refusedLogins = explained instanceof RevokedException ? refusedLogins + 1 : 0;
+                refusedLogins = explained instanceof UnreachableException ? 0 : refusedLogins + 1;
             }
         }
     }

@@ -100,7 +100,7 @@ final class ChainUpdater {
             onFetched.accept(last);
             return last;
         } catch (ClientException e) {
-            if (e instanceof StateDirectoryException || !ClientFailures.isOfCircumstances(e)) {
+            if (e instanceof StateDirectoryException || !ClientFailures.isOfCircumstances(e)) { // or it would keep an old key
                 throw e;
             }
             if (isInDoubt) {

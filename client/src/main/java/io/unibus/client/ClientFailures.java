@@ -11,6 +11,7 @@ final class ClientFailures {
     /** Returns whether the same request may succeed in a moment. */
     static boolean isTransient(Throwable failure) {
         return failure instanceof UnreachableException
+                || (failure instanceof StateDirectoryException state && state.isInUse())
                 || (failure instanceof ProblemException problem
                         && (problem.status() >= 500
                                 || problem.status() == 429
@@ -22,7 +23,7 @@ final class ClientFailures {
         return failure instanceof UnreachableException
                 || failure instanceof ProblemException
                 || failure instanceof UntrustedNodeException
-                || (failure instanceof StateDirectoryException && failure.getCause() instanceof IOException);
+                || (failure instanceof StateDirectoryException state && (state.isInUse() || state.getCause() instanceof IOException));
     }
 
     /**

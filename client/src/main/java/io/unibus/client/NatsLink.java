@@ -1,5 +1,11 @@
 package io.unibus.client;
 
+import java.util.concurrent.atomic.AtomicReference;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLException;
+import java.util.Objects;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.ErrorListener;
@@ -64,6 +70,7 @@ final class NatsLink implements BusLink {
     static Connector connector(BusLogin login, String inboxPrefix, Optional<SSLContext> tls) {
         return (servers, events) -> {
             AtomicLong discarded = new AtomicLong();
+            AtomicReference<@Nullable SSLException> distrust = new AtomicReference<>();
             Options.Builder options = Options.builder()
                     .servers(servers.stream().map(URI::toString).toArray(String[]::new))
                     .noRandomize()
@@ -78,7 +85,7 @@ final class NatsLink implements BusLink {
                     .maxMessagesInOutgoingQueue(MAX_QUEUED)
                     .callbackExecutor(new DirectExecutorService())
                     .readListener(new MessageDelivery(events))
-                    .errorListener(new ConnectionErrors(events, discarded))
+                    .errorListener(new ConnectionErrors(events, discarded, distrust))
                     .dataPortType(FilteredDataPort.class.getName())
                     .connectionListener((connection, event) -> {
                         if (event == ConnectionListener.Events.CLOSED) {
@@ -86,7 +93,11 @@ final class NatsLink implements BusLink {
                         }
                     });
             tls.ifPresent(options::sslContext);
-            return new NatsLink(Nats.connect(options.build()), discarded);
+            try {
+                return new NatsLink(Nats.connect(options.build()), discarded);
+            } catch (IOException e) { // which lacks the reason
+                throw Objects.requireNonNullElse(distrust.get(), e);
+            }
         };
     }
 
@@ -232,7 +243,7 @@ final class NatsLink implements BusLink {
         }
     }
 
-    private record ConnectionErrors(Events events, AtomicLong discarded) implements ErrorListener {
+    private record ConnectionErrors(Events events, AtomicLong discarded, AtomicReference<@Nullable SSLException> distrust) implements ErrorListener {
         @Override
         public void errorOccurred(Connection connection, String error) {
             Matcher violation = VIOLATION.matcher(error);
@@ -245,6 +256,11 @@ final class NatsLink implements BusLink {
 
         @Override
         public void exceptionOccurred(Connection connection, Exception failure) {
+            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+                if (cause instanceof SSLHandshakeException refusal && refusal.getCause() instanceof CertificateException) {
+                    distrust.set(refusal);
+                }
+            }
             ClientLog.debug("exception on the connection to the bus: {0}", failure);
         }
 

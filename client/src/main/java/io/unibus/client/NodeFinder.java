@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import java.util.Optional;
+import javax.net.ssl.SSLException;
 import io.nats.client.AuthenticationException;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
@@ -53,6 +55,12 @@ final class NodeFinder {
 
     /** Returns what a failure to connect to the bus means, if it is final. */
     ClientException explain(IOException failure) {
+        if (failure instanceof SSLException distrust) {
+            Optional<UntrustedNodeException> untrusted = UntrustedNodeException.of(buses("").get(0), distrust);
+            if (untrusted.isPresent()) {
+                return untrusted.get();
+            }
+        }
         return failure instanceof AuthenticationException
                 ? new RevokedException(self, failure)
                 : new UnreachableException(

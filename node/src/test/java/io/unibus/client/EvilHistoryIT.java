@@ -355,15 +355,25 @@ final class EvilHistoryIT {
 
     @Test
     @Threat("replay a frame, also after a restart of the receiver")
-    void whatWasSealedLongBeforeTheReceiverBeganIsRefused() throws Exception {
+    void oldFrameIsAcceptedOnceAlsoForAReaderThatBeganAfterIt() throws Exception {
         Identity alice = scene.alice.identity();
-        Instant old = Instant.now().minus(Duration.ofMinutes(10));
-        publish("old", scene.sealed(alice.endpoint(), alice, old, scene.state()));
-        scene.say("the end");
+        byte[] old = scene.sealed(alice.endpoint(), alice, Instant.now().minus(Duration.ofMinutes(10)), scene.state());
+        publish("old", old);
+        scene.say("after it");
+        bob.awaitShown("after it");
+        assertThat(bob.shown()).containsExactly("genuine", "evil", "after it");
 
-        bob.awaitShown("the end");
-        assertThat(bob.shown()).containsExactly("genuine", "the end");
-        assertThat(bob.refused()).containsExactly(FrameRefusal.TOO_OLD);
+        List<String> handled = new CopyOnWriteArrayList<>();
+        try (UnibusClient newcomer = UnibusClient.builder(node.http()).identity(alice).stateless().connect()) {
+            BusRoom room = newcomer.room(scene.room.id());
+            room.subscribe(message -> handled.add(message.text()));
+            publish("another-id", old);
+            scene.say("the end");
+            WatchedPeer.await(() -> handled.contains("the end"), "the last message is not handled");
+
+            assertThat(handled).containsExactly("the end");
+            assertThat(room.refusals()).containsOnlyKeys(FrameRefusal.REPLAYED);
+        }
     }
 
     @Test
@@ -411,7 +421,7 @@ final class EvilHistoryIT {
 
     @Test
     @Threat("set the time ahead, to end the previous epoch for readers of a history")
-    void aTimeAheadEndsThePreviousEpochForReadersOfThePast() throws Exception {
+    void aTimeAheadEndsThePreviousEpochForEveryReader() throws Exception {
         Identity alice = scene.alice.identity();
         Identity mallory = scene.mallory.identity();
         Instant now = Instant.now();
@@ -430,11 +440,11 @@ final class EvilHistoryIT {
         }
         scene.say("the end");
         bob.awaitShown("the end");
-        assertThat(bob.shown()).containsExactly("genuine", "evil", "evil", "evil", "the end");
+        assertThat(bob.shown()).containsExactly("genuine", "evil", "evil", "the end");
 
         assertThat(scene.victim.history(From.beginning()))
                 .extracting(RoomMessage::text)
                 .containsExactly("genuine", "evil", "evil", "the end");
-        assertThat(bob.refused()).containsExactly(FrameRefusal.EPOCH_OVER);
+        assertThat(bob.refused()).containsExactly(FrameRefusal.EPOCH_OVER, FrameRefusal.EPOCH_OVER);
     }
 }
