@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 public final class AmbiguousRoomException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    AmbiguousRoomException(RoomId id, Subject subject, RoomId other) {
+    public AmbiguousRoomException(RoomId id, Subject subject, RoomId other) {
         super(id + " is the id of one room and the subject of another. For the first, give its subject, " + subject
                 + "; for the second, its id, " + other + ".");
     }
 
-    AmbiguousRoomException(Subject subject, RoomId named, Collection<RoomId> known) {
+    public AmbiguousRoomException(Subject subject, RoomId named, Collection<RoomId> known) {
         super("The node says that " + subject + " is room " + named + ", but "
                 + known.stream()
                         .filter(room -> !room.equals(named))

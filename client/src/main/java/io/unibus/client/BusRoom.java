@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;

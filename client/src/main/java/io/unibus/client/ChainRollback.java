@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.ArrayList;
@@ -12,10 +14,10 @@ import java.util.List;
 public final class ChainRollback {
     private final RoomChains chains;
     private final List<RoomLink> shown;
-    private final VerifiedChain chain;
+    private final PinnedChain chain;
     private final List<RoomLink> givenUp;
 
-    private ChainRollback(RoomChains chains, List<RoomLink> shown, VerifiedChain chain, List<RoomLink> givenUp) {
+    private ChainRollback(RoomChains chains, List<RoomLink> shown, PinnedChain chain, List<RoomLink> givenUp) {
         this.chains = chains;
         this.shown = List.copyOf(shown);
         this.chain = chain;
@@ -24,7 +26,7 @@ public final class ChainRollback {
 
     static ChainRollback read(RoomChains chains, RoomId room) {
         List<RoomLink> shown = new ArrayList<>();
-        VerifiedChain chain = chains.readWhole(room, shown);
+        PinnedChain chain = chains.readWhole(room, shown);
         List<RoomLink> givenUp = chains.storedLinks(room, 1).stream()
                 .filter(link -> link.number() > shown.size()
                         || !shown.get((int) link.number() - 1).equals(link))
@@ -34,7 +36,7 @@ public final class ChainRollback {
 
     /** Returns the chain as the node shows it. */
     public VerifiedChain chain() {
-        return chain;
+        return new VerifiedChain(chain.state());
     }
 
     /** Returns the links that were verified before and would be lost; empty when there are none. */

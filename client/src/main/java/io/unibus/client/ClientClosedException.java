@@ -4,7 +4,7 @@ package io.unibus.client;
 public final class ClientClosedException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    ClientClosedException(String what) {
+    public ClientClosedException(String what) {
         super(what);
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 

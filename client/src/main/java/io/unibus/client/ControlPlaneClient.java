@@ -1,5 +1,10 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.http.ClusterHttp;
+import io.unibus.client.internal.http.ControlPlane;
+import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.NodeHttp;
+import io.unibus.client.internal.http.RequestSigner;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.BusNodes;

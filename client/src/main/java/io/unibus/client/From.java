@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.receive.ReadStart;
+import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;
 import java.util.Optional;

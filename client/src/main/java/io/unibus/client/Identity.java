@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.runtime.RequiredLibrary;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JavaCrypto;
 import io.unibus.protocol.NKeyText;

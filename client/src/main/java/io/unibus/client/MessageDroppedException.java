@@ -6,7 +6,7 @@ import io.unibus.protocol.RoomId;
 public final class MessageDroppedException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    MessageDroppedException(RoomId room, String why) {
+    public MessageDroppedException(RoomId room, String why) {
         super("a message to room " + room + " was not sent: " + why);
     }
 }

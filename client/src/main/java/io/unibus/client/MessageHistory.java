@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.receive.HistoryScan;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.unibus.protocol.RoomId;
 public final class OutboxFullException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    OutboxFullException(RoomId room, long maxBytes, String why) {
+    public OutboxFullException(RoomId room, long maxBytes, String why) {
         super("the outbox of room " + room + " is full (" + maxBytes + " bytes) " + why
                 + ": publish more slowly, or wait for the receipts; nothing of this message was sent");
     }

@@ -4,11 +4,11 @@ package io.unibus.client;
 public final class OutcomeUnknownException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    OutcomeUnknownException(String message) {
+    public OutcomeUnknownException(String message) {
         super(message);
     }
 
-    OutcomeUnknownException(String message, Throwable cause) {
+    public OutcomeUnknownException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -4,7 +4,7 @@ package io.unibus.client;
 public final class OutdatedLibraryException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    OutdatedLibraryException(String message) {
+    public OutdatedLibraryException(String message) {
         super(message);
     }
 }

@@ -21,6 +21,16 @@ public final class ProblemException extends ClientException {
         this.problem = problem;
     }
 
+    /** Creates a refusal as a node would make it. */
+    public ProblemException(int status, String code, String detail) {
+        this(Problem.of(status, code, detail));
+    }
+
+    /** Returns the exception for an HTTP response with an error status, whether or not it comes from a node. */
+    public static ProblemException ofResponse(int status, String contentType, byte[] body) {
+        return new ProblemException(Problem.read(status, contentType, body));
+    }
+
     /** Returns the HTTP status. */
     public int status() {
         return problem.status();

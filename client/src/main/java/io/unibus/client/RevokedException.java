@@ -6,7 +6,7 @@ import io.unibus.protocol.Endpoint;
 public final class RevokedException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    RevokedException(Endpoint endpoint, Throwable cause) {
+    public RevokedException(Endpoint endpoint, Throwable cause) {
         super(
                 endpoint + " is not on the allowlist, or was revoked (" + cause.getMessage()
                         + "): ask an admin, who can check with `unibus user list`",

@@ -9,7 +9,7 @@ import io.unibus.protocol.RoomId;
 public final class RoomForgedException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    RoomForgedException(RoomId room, String what) {
+    public RoomForgedException(RoomId room, String what) {
         super("The node claims something about room " + room + " that no owner has signed: " + what
                 + " Do not trust this node; contact the room's owners in another way.");
     }

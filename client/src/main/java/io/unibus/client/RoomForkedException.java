@@ -12,7 +12,7 @@ public final class RoomForkedException extends ClientException {
     private final transient RoomLink known;
     private final transient RoomLink other;
 
-    RoomForkedException(RoomLink known, RoomLink other) {
+    public RoomForkedException(RoomLink known, RoomLink other) {
         super("The chain of room " + known.content().room() + " has forked at link " + other.number()
                 + ": the link that was verified here is by " + known.content().author()
                 + ", the other one by " + other.content().author()

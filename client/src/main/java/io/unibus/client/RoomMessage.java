@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.codec.FramePlace;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.MemberName;

@@ -9,7 +9,7 @@ public final class RoomRolledBackException extends ClientException {
     private final transient RoomId room;
     private final long verified;
 
-    RoomRolledBackException(RoomId room, long verified) {
+    public RoomRolledBackException(RoomId room, long verified) {
         super("The node has lost link " + verified + " of room " + room + ", which was verified here. If the node"
                 + " was restored from a backup, run `unibus room accept-rollback " + room
                 + "`, which shows the lost links first; otherwise do not trust this node.");

@@ -1,6 +1,5 @@
 package io.unibus.client;
 
-
 /**
  * A registered handler of a room's messages, called with one message after another until the subscription is closed.
  * Thread-safe.

@@ -1,5 +1,10 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.chain.RoomFinder;
+import io.unibus.client.internal.http.NotFoundAsEmpty;
+import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.MemoryPins;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
@@ -68,7 +73,7 @@ public final class Rooms {
         this.client = client;
         this.identity = identity;
         this.random = new SecureRandom();
-        this.chains = new RoomChains(client, pins);
+        this.chains = new RoomChains(client.routes(), pins);
         this.changes = new SignedChanges(client, identity, random, chains);
     }
 
@@ -81,7 +86,7 @@ public final class Rooms {
      *     before, or when the name is the id of one room and the subject of another
      */
     public RoomId find(String name) {
-        return new RoomFinder(client, chains).find(name);
+        return new RoomFinder(client.routes(), client.caller(), chains).find(name);
     }
 
     /**
@@ -189,7 +194,7 @@ public final class Rooms {
      * @return empty for a room without a chain: one without encryption, or one that no owner has adopted yet
      */
     public Optional<VerifiedChain> verify(RoomId room) {
-        return chains.confirm(room);
+        return chains.confirm(room).map(chain -> new VerifiedChain(chain.state()));
     }
 
     /**
@@ -200,7 +205,7 @@ public final class Rooms {
      * @throws ProblemException {@code keys-do-not-cover-members} when the node has other members
      */
     public VerifiedChain adopt(RoomId room, Collection<Member> members) {
-        return changes.adopt(room, members);
+        return new VerifiedChain(changes.adopt(room, members).state());
     }
 
     /**

@@ -4,11 +4,11 @@ package io.unibus.client;
 public final class SealingException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    SealingException(String message) {
+    public SealingException(String message) {
         super(message);
     }
 
-    SealingException(String message, Throwable cause) {
+    public SealingException(String message, Throwable cause) {
         super(message, cause);
     }
 }

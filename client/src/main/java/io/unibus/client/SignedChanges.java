@@ -1,5 +1,9 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.chain.EpochKeySource;
+import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.http.NotFoundAsEmpty;
+import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
@@ -100,7 +104,7 @@ final class SignedChanges implements EpochKeySource {
         return new OutcomeResolver<>(
                         RACES,
                         () -> {
-                            VerifiedChain chain = confirmed(room);
+                            PinnedChain chain = confirmed(room);
                             ChainState state = chain.state();
                             Map<Endpoint, SealedKey> keys = Map.of();
                             if (state.member(endpoint).isEmpty()) {
@@ -127,7 +131,7 @@ final class SignedChanges implements EpochKeySource {
         new OutcomeResolver<>(
                         RACES,
                         () -> {
-                            Optional<VerifiedChain> chain = chains.refresh(room);
+                            Optional<PinnedChain> chain = chains.refresh(room);
                             client.removeMember(room, self, new RemoveMemberRequest(chain.map(this::leaving)));
                             return true;
                         },
@@ -137,7 +141,7 @@ final class SignedChanges implements EpochKeySource {
                 .run();
     }
 
-    private EncodedLink leaving(VerifiedChain chain) {
+    private EncodedLink leaving(PinnedChain chain) {
         return sign(LinkDraft.follow(chain.state(), self).remove(self)).link().encoded();
     }
 
@@ -183,7 +187,7 @@ final class SignedChanges implements EpochKeySource {
         return change.send(next, () -> client.rekey(room, request));
     }
 
-    VerifiedChain adopt(RoomId room, Collection<Member> members) {
+    PinnedChain adopt(RoomId room, Collection<Member> members) {
         if (chains.refresh(room).isPresent()) {
             throw new ProblemException(Problem.of(
                     409,
@@ -212,7 +216,7 @@ final class SignedChanges implements EpochKeySource {
     }
 
     /** Returns the chain of an encrypted room, with its new links verified. */
-    VerifiedChain chain(RoomId room) {
+    PinnedChain chain(RoomId room) {
         return chains.refresh(room).orElseThrow(() -> RoomChains.notAdopted(room));
     }
 
@@ -223,10 +227,10 @@ final class SignedChanges implements EpochKeySource {
      *     compare with
      * @throws RoomForgedException when the key does not match the commitment that an owner has signed
      */
-    RoomSecret secret(VerifiedChain chain, Epoch epoch) {
+    RoomSecret secret(PinnedChain chain, Epoch epoch) {
         RoomId room = chain.room();
         RoomSecret secret = RoomSecret.open(client.key(room, epoch).sealedKey(), room, epoch, identity);
-        Optional<ChainDigest> committed = chain.epochStart(epoch).map(VerifiedChain.EpochStart::keyCommitment);
+        Optional<ChainDigest> committed = chain.epochStart(epoch).map(PinnedChain.EpochStart::keyCommitment);
         byte[] bytes = secret.bytes();
         ChainDigest commitment = ChainDigests.roomKeyCommitment(room, epoch, bytes);
         Arrays.fill(bytes, (byte) 0);
@@ -250,7 +254,7 @@ final class SignedChanges implements EpochKeySource {
      * Returns the chain of an encrypted room, with its new links verified, after comparing its members with the node's
      * list.
      */
-    VerifiedChain confirmed(RoomId room) {
+    PinnedChain confirmed(RoomId room) {
         return chains.confirm(room).orElseThrow(() -> RoomChains.notAdopted(room));
     }
 
@@ -321,7 +325,7 @@ final class SignedChanges implements EpochKeySource {
     }
 
     @Override
-    public EpochFrameKey frameKey(VerifiedChain chain, RoomLink epochLink) {
+    public EpochFrameKey frameKey(PinnedChain chain, RoomLink epochLink) {
         Epoch epoch = epochLink.content().epoch();
         RoomSecret secret = secret(chain, epoch);
         byte[] bytes = secret.bytes();

@@ -1,5 +1,12 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.client.internal.state.FilePins;
+import io.unibus.client.internal.state.FileRoomMemory;
+import io.unibus.client.internal.state.RoomMemory;
+import io.unibus.client.internal.state.StateFormat;
+import io.unibus.client.internal.state.StateLocks;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ public final class StateDirectoryException extends ClientException {
 
     private final boolean inUse;
 
-    StateDirectoryException(String message) {
+    public StateDirectoryException(String message) {
         this(message, false);
     }
 
@@ -18,12 +18,12 @@ public final class StateDirectoryException extends ClientException {
         this.inUse = inUse;
     }
 
-    StateDirectoryException(String message, Throwable cause) {
+    public StateDirectoryException(String message, Throwable cause) {
         super(message, cause);
         this.inUse = false;
     }
 
-    static StateDirectoryException inUse(String message) {
+    public static StateDirectoryException inUse(String message) {
         return new StateDirectoryException(message, true);
     }
 

@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.http.NodeHttp;
+import io.unibus.client.internal.http.RequestSigner;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;

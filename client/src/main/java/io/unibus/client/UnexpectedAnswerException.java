@@ -4,11 +4,11 @@ package io.unibus.client;
 public final class UnexpectedAnswerException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    UnexpectedAnswerException(String message) {
+    public UnexpectedAnswerException(String message) {
         super(message);
     }
 
-    UnexpectedAnswerException(String message, Throwable cause) {
+    public UnexpectedAnswerException(String message, Throwable cause) {
         super(message, cause);
     }
 }

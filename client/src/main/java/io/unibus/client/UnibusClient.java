@@ -1,5 +1,9 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.room.ClientEngine;
+import io.unibus.client.internal.room.JoinedRoom;
+import io.unibus.client.internal.room.RoomDirectory;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;

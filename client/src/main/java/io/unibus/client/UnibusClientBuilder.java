@@ -1,5 +1,19 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.bus.BusLogin;
+import io.unibus.client.internal.bus.NatsLink;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.http.AuthorityFile;
+import io.unibus.client.internal.room.ClientEngine;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.GuardedListener;
+import io.unibus.client.internal.runtime.RequiredLibrary;
+import io.unibus.client.internal.runtime.ThreadRuntime;
+import io.unibus.client.internal.state.ClientState;
+import io.unibus.client.internal.state.MemoryPins;
+import io.unibus.client.internal.state.TransientRoomMemory;
 import io.unibus.protocol.BusSubjects;
 import java.net.URI;
 import java.nio.file.Path;

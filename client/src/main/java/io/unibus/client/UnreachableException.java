@@ -4,11 +4,11 @@ package io.unibus.client;
 public final class UnreachableException extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    UnreachableException(String message) {
+    public UnreachableException(String message) {
         super(message);
     }
 
-    UnreachableException(String message, Throwable cause) {
+    public UnreachableException(String message, Throwable cause) {
         super(message, cause);
     }
 }

@@ -17,7 +17,7 @@ public final class UntrustedNodeException extends ClientException {
     }
 
     /** Returns the exception for a failed handshake; empty for a connection that broke after it. */
-    static Optional<UntrustedNodeException> of(URI url, SSLException failure) {
+    public static Optional<UntrustedNodeException> of(URI url, SSLException failure) {
         String reason = String.valueOf(rootOf(failure).getMessage());
         if (reason.contains(PLAIN)) {
             return Optional.of(new UntrustedNodeException(

@@ -3,6 +3,8 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.http.ClusterHttp;
+import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.net.URI;

@@ -3,6 +3,7 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.http.BoundedBody;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;

@@ -3,8 +3,15 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.FilePins;
+import io.unibus.client.internal.state.MemoryPins;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.client.internal.state.StateLocks;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.chain.ChainFingerprint;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainRules;
 import io.unibus.protocol.chain.ChainState;
@@ -129,7 +136,7 @@ final class FilePinsTest {
     void roomDoesNotWaitForTheFileOfAnother() throws Exception {
         FakeRoom another = FakeRoom.madeBy(owner, random);
         assertThat(locks.acquire(file.getFileName().toString())).isTrue();
-        FutureTask<Optional<VerifiedChain>> waiting = new FutureTask<>(() -> pins.find(room.id));
+        FutureTask<Optional<PinnedChain>> waiting = new FutureTask<>(() -> pins.find(room.id));
         Thread thread = new Thread(waiting);
         thread.start();
         while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
@@ -158,13 +165,14 @@ final class FilePinsTest {
         pins.append(links.subList(4, 30), chain(links.subList(0, 30)));
         pins.append(links.subList(30, links.size()), chain(links));
 
-        VerifiedChain kept = reopened().find(room.id).orElseThrow();
-        VerifiedChain verified = chain(links);
+        PinnedChain kept = reopened().find(room.id).orElseThrow();
+        PinnedChain verified = chain(links);
 
         assertThat(kept.state()).isEqualTo(verified.state());
         assertThat(kept.state().members()).isEqualTo(verified.state().members()); // names included
         assertThat(kept.head()).isEqualTo(verified.head());
-        assertThat(kept.fingerprint().digits()).isEqualTo(verified.fingerprint().digits());
+        assertThat(ChainFingerprint.of(kept.state()).digits())
+                .isEqualTo(ChainFingerprint.of(verified.state()).digits());
         for (Epoch epoch = Epoch.FIRST; epoch.compareTo(room.epoch().next()) <= 0; epoch = epoch.next()) {
             assertThat(kept.epochStart(epoch)).isEqualTo(verified.epochStart(epoch));
         }
@@ -193,7 +201,8 @@ final class FilePinsTest {
             try (FakeNode node = FakeNode.start()) {
                 node.add(room);
                 FilePins torn = reopened();
-                RoomChains chains = new RoomChains(ControlPlaneClient.of(node.url(), owner), torn);
+                RoomChains chains =
+                        new RoomChains(ControlPlaneClient.of(node.url(), owner).routes(), torn);
 
                 assertThat(torn.find(room.id)
                                 .map(chain -> chain.head().number())
@@ -302,9 +311,9 @@ final class FilePinsTest {
     }
 
     /** Verifies the links of the room, beginning with the first. */
-    private static VerifiedChain chain(List<RoomLink> links) {
+    private static PinnedChain chain(List<RoomLink> links) {
         ChainState state = accepted(ChainRules.create(links.get(0)));
-        VerifiedChain chain = VerifiedChain.of(links.subList(0, 1), state);
+        PinnedChain chain = PinnedChain.of(links.subList(0, 1), state);
         for (RoomLink link : links.subList(1, links.size())) {
             state = accepted(ChainRules.next(state, link));
             chain = chain.followedBy(List.of(link), state);

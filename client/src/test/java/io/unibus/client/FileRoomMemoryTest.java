@@ -3,6 +3,10 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.state.MessagePosition;
+import io.unibus.client.internal.state.PositionStore;
+import io.unibus.client.internal.state.RoomMarks;
+import io.unibus.client.internal.state.RoomMemory;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;

@@ -3,6 +3,8 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.StoredFrame;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

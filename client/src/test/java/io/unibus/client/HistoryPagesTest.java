@@ -3,6 +3,8 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.protocol.RoomId;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,16 +1,31 @@
 package io.unibus.client;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("thorough")
 final class LayersTest {
-    private final JavaClasses module = new ClassFileImporter()
+    private static final String INTERNAL = "io.unibus.client.internal.";
+
+    /** The packages below {@code internal}. Each may use only those before it. */
+    private static final List<String> LAYERS =
+            List.of("runtime", "http", "state", "bus", "chain", "codec", "send", "receive", "room");
+
+    private static final int MOST_FILES = 55;
+
+    private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.unibus.client");
 
@@ -18,11 +33,79 @@ final class LayersTest {
     void onlyTheTransportKnowsNats() {
         noClasses()
                 .that()
-                .haveNameNotMatching(".*[.](Bus(Link|Login)|NatsLink|NodeFinder|FilteredDataPort)([$].*)?")
+                .resideOutsideOfPackage(INTERNAL + "bus")
+                .and()
+                .doNotBelongToAnyOf(FilteredDataPort.class)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.nats..")
                 .because("chains, keys and delivery are tested without a server")
-                .check(module);
+                .check(MODULE);
+    }
+
+    @Test
+    void packagesUseOnlyThoseBeforeThem() {
+        for (int i = 0; i < LAYERS.size() - 1; i++) {
+            noClasses()
+                    .that()
+                    .resideInAPackage(INTERNAL + LAYERS.get(i))
+                    .should()
+                    .dependOnClassesThat()
+                    .resideInAnyPackage(LAYERS.subList(i + 1, LAYERS.size()).stream()
+                            .map(later -> INTERNAL + later)
+                            .toArray(String[]::new))
+                    .check(MODULE);
+        }
+    }
+
+    @Test
+    void machineryUsesNoFacade() {
+        noClasses()
+                .that()
+                .resideInAPackage(INTERNAL + ".")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(
+                        UnibusClient.class,
+                        UnibusClientBuilder.class,
+                        BusRoom.class,
+                        Rooms.class,
+                        ControlPlaneClient.class,
+                        StateDirectory.class,
+                        RoomSecret.class)
+                .because("of the public package it needs values, exceptions and the listener")
+                .check(MODULE);
+    }
+
+    @Test
+    void noClassesUseEachOtherInACircleButTheClientAndItsBuilder() {
+        slices().assignedFrom(new SliceAssignment() {
+                    @Override
+                    public SliceIdentifier getIdentifierOf(JavaClass type) {
+                        return type.getPackageName().startsWith("io.unibus.client")
+                                ? SliceIdentifier.of(fileOf(type).replace("UnibusClientBuilder", "UnibusClient"))
+                                : SliceIdentifier.ignore();
+                    }
+
+                    @Override
+                    public String getDescription() {
+                        return "source files";
+                    }
+                })
+                .should()
+                .beFreeOfCycles()
+                .check(MODULE);
+    }
+
+    @Test
+    void noPackageIsTooLargeToSurvey() {
+        assertThat(MODULE.stream()
+                        .collect(Collectors.groupingBy(
+                                JavaClass::getPackageName, Collectors.mapping(LayersTest::fileOf, Collectors.toSet()))))
+                .allSatisfy((name, files) -> assertThat(files).as(name).hasSizeLessThanOrEqualTo(MOST_FILES));
+    }
+
+    private static String fileOf(JavaClass type) {
+        return type.getBaseComponentType().getName().replaceAll("[$].*", "");
     }
 }

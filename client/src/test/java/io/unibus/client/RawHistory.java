@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.protocol.RoomId;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,7 @@ package io.unibus.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.internal.http.RequestSigner;
 import io.unibus.protocol.ContentDigest;
 import io.unibus.protocol.Headers;
 import io.unibus.protocol.RequestSignature;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.client.internal.chain.ChainReader;
+import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.MemoryPins;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
@@ -160,11 +164,12 @@ final class RoomChainsTest {
         ChainPins pins = new MemoryPins();
         try (FakeNode second = FakeNode.start()) {
             second.add(fake);
-            RoomChains viaSecond = new RoomChains(ControlPlaneClient.of(second.url(), owner), pins);
+            RoomChains viaSecond =
+                    new RoomChains(ControlPlaneClient.of(second.url(), owner).routes(), pins);
             node.before("GET /rooms/" + room + "/links", () -> viaSecond.refresh(room));
             int requestsBefore = node.requests().size();
 
-            new RoomChains(client(owner), pins).refresh(room);
+            new RoomChains(client(owner).routes(), pins).refresh(room);
 
             assertThat(since(requestsBefore)).hasSize(1);
         }
@@ -474,7 +479,7 @@ final class RoomChainsTest {
             return fake.page(fake.encoded(), from);
         });
         List<RoomLink> kept = new ArrayList<>();
-        ChainReader reader = new ChainReader(client(owner), room, (links, chain) -> kept.addAll(links), 4_000);
+        ChainReader reader = new ChainReader(client(owner).routes(), room, (links, chain) -> kept.addAll(links), 4_000);
 
         assertThatExceptionOfType(UnexpectedAnswerException.class)
                 .isThrownBy(() -> reader.read(Optional.empty()))

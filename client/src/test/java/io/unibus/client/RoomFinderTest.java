@@ -3,6 +3,8 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.MemoryPins;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;

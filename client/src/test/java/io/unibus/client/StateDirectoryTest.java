@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.state.MessagePosition;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.client.internal.state.PositionStore;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.RoomLink;
 import java.io.BufferedReader;
@@ -44,7 +47,7 @@ final class StateDirectoryTest {
             state.pins()
                     .append(
                             room.links(),
-                            VerifiedChain.of(room.links(), room.chain().orElseThrow()));
+                            PinnedChain.of(room.links(), room.chain().orElseThrow()));
 
             assertThat(permissions(directory)).isEqualTo("rwx------");
             assertThat(permissions(directory.resolve("rooms"))).isEqualTo("rwx------");
@@ -198,13 +201,13 @@ final class StateDirectoryTest {
         FakeRoom room = FakeRoom.madeBy(owner, random);
         room.joinBy(owner, Identity.generate(random).endpoint(), MemberRole.MEMBER);
         room.rekeyBy(owner, random);
-        VerifiedChain chain = VerifiedChain.of(room.links(), room.chain().orElseThrow());
+        PinnedChain chain = PinnedChain.of(room.links(), room.chain().orElseThrow());
         try (StateDirectory state = StateDirectory.open(directory, Duration.ZERO)) {
             state.pins().append(room.links(), chain);
         }
 
         try (StateDirectory state = StateDirectory.open(directory, Duration.ZERO)) {
-            VerifiedChain kept = state.pins().find(room.id).orElseThrow();
+            PinnedChain kept = state.pins().find(room.id).orElseThrow();
 
             assertThat(kept.state()).isEqualTo(chain.state());
             assertThat(kept.head()).isEqualTo(chain.head());

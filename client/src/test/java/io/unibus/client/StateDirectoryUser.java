@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.state.PositionStore;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.impl.Headers;
+import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.node.TestNode;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Epoch;
@@ -364,7 +365,8 @@ final class EvilHistoryIT {
         assertThat(bob.shown()).containsExactly("genuine", "evil", "after it");
 
         List<String> handled = new CopyOnWriteArrayList<>();
-        try (UnibusClient newcomer = UnibusClient.builder(node.http()).identity(alice).stateless().connect()) {
+        try (UnibusClient newcomer =
+                UnibusClient.builder(node.http()).identity(alice).stateless().connect()) {
             BusRoom room = newcomer.room(scene.room.id());
             room.subscribe(message -> handled.add(message.text()));
             publish("another-id", old);

@@ -1,0 +1,69 @@
+package io.unibus.client.internal.bus;
+
+import io.nats.client.AuthenticationException;
+import java.io.IOException;
+import java.net.URI;
+import java.util.List;
+
+/**
+ * One connection to one server of the bus. It never reconnects: a new connection is another link. Tests replace it.
+ * Thread-safe; closed by {@link BusSession}.
+ */
+public interface BusLink extends AutoCloseable {
+    /** Makes links. */
+    interface Connector {
+        /**
+         * Connects to the first of these servers that lets this client in.
+         *
+         * @throws AuthenticationException when the bus refused the login
+         * @throws IOException when no server was reached
+         */
+        BusLink connect(List<URI> servers, Events events) throws IOException, InterruptedException;
+    }
+
+    /** Receives the events of a link in their order, on the thread that reads from it. Must not block. */
+    interface Events {
+        /** Handles a message. Those that were published on this link do not come back. */
+        void arrived(BusMessage message);
+
+        /** Handles that the server denied a subscription to a subject, or a publication on it. */
+        void denied(String subject);
+
+        /** Handles that the link has ended. */
+        void lost();
+
+        /** Handles what another of these methods has thrown. */
+        void failed(Throwable failure);
+    }
+
+    /** Returns the URL of the server. */
+    String server();
+
+    boolean isOpen();
+
+    /** Returns why the link has ended. */
+    String reasonOfEnd();
+
+    /** Subscribes to a subject, in place of an earlier subscription to it. Does nothing once the link has ended. */
+    void subscribe(String subject);
+
+    void unsubscribe(String subject);
+
+    /**
+     * Queues a message for sending.
+     *
+     * @param id its {@code Nats-Msg-Id}; empty for none
+     * @return false if nothing was sent
+     */
+    boolean publish(String subject, String id, byte[] bytes);
+
+    /**
+     * Waits until the server has received everything that was queued, and its denials have been reported.
+     *
+     * @return false when the link has ended, or the server has not answered for some seconds
+     */
+    boolean flush();
+
+    @Override
+    void close();
+}

@@ -1,0 +1,295 @@
+package io.unibus.client.internal.bus;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.ClientListener;
+import io.unibus.client.RevokedException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.RetryBackoff;
+import io.unibus.client.internal.runtime.SerialTask;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/**
+ * The session of one identity on the bus, from the first login until it is closed: keeps one {@link BusLink}, and on it the
+ * subscriptions. One task connects and subscribes; other threads only note what is to do. Thread-safe.
+ */
+public final class BusSession implements AutoCloseable {
+    private static final Duration LOGIN_LIMIT = Duration.ofSeconds(15);
+    private static final Duration LONGEST_GRANT_DELAY = Duration.ofSeconds(5);
+
+    /**
+     * The number of refused logins or certificates in a row that end the start although a node lets this identity in over HTTP. A single one
+     * means nothing: a server that reloads its permissions refuses the logins that are under way.
+     */
+    private static final int MOST_REFUSED_LOGINS = 8;
+
+    private enum State {
+        /** There has been no link yet. */
+        STARTING,
+        CONNECTED,
+        RECONNECTING,
+        CLOSED
+    }
+
+    private record Subscribed(GrantedSubject subject, RetryBackoff retries) {}
+
+    private final BusLink.Connector connector;
+    private final NodeFinder nodes;
+    private final ClientRuntime runtime;
+    private final ClientListener listener;
+    private final Consumer<Throwable> onEnd;
+    private final SerialTask maintenance;
+    private final SerialTask inquiry;
+    private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
+
+    /** The subjects whose subscription on the link must be made, repeated or ended. */
+    private final Set<String> changed = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> denied = ConcurrentHashMap.newKeySet();
+
+    // Guarded by this session.
+    private State state = State.STARTING;
+    private Optional<BusLink> link = Optional.empty();
+    private Optional<ClientException> startFailure = Optional.empty();
+    private int refusedLogins;
+
+    // Used by the task alone.
+    private final Set<String> unanswered = new HashSet<>();
+    private String lostServer = "";
+
+    /** @param onEnd called with the reason when the client cannot continue */
+    public BusSession(
+            BusLink.Connector connector,
+            NodeFinder nodes,
+            ClientRuntime runtime,
+            ClientListener listener,
+            Consumer<Throwable> onEnd) {
+        this.connector = connector;
+        this.nodes = nodes;
+        this.runtime = runtime;
+        this.listener = listener;
+        this.onEnd = onEnd;
+        this.maintenance = new SerialTask(runtime, ClientRuntime.Work.CONNECTION, this::maintain, onEnd);
+        this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::askWhetherRevoked, onEnd);
+    }
+
+    /**
+     * Finds the nodes, logs in, and subscribes to a first subject.
+     *
+     * @throws UnreachableException when no node answers, or none on the bus
+     * @throws RevokedException when this identity is not let in
+     */
+    public void open(GrantedSubject first) {
+        nodes.fetch();
+        subscribe(first);
+        runtime.await(this::isStartOver, LOGIN_LIMIT);
+        synchronized (this) {
+            if (state == State.STARTING || state == State.CLOSED) {
+                throw startFailure.orElseGet(() -> nodes.explain(new IOException("no answer")));
+            }
+        }
+    }
+
+    private synchronized boolean isStartOver() {
+        return state != State.STARTING || refusedLogins >= MOST_REFUSED_LOGINS;
+    }
+
+    /** Returns the link if the server has answered its first subscriptions, so that no later hint is missed on it. */
+    public synchronized Optional<BusLink> link() {
+        return link.filter(current -> state == State.CONNECTED);
+    }
+
+    /** Subscribes to a subject, on this and each later link. */
+    public void subscribe(GrantedSubject subject) {
+        subscribed.put(
+                subject.subject(), new Subscribed(subject, new RetryBackoff(LONGEST_GRANT_DELAY, runtime::jitter)));
+        change(subject.subject());
+    }
+
+    /** Ends a subscription, unless another one has taken its subject. */
+    public void unsubscribe(GrantedSubject subject) {
+        subscribed.computeIfPresent(
+                subject.subject(), (name, known) -> known.subject().equals(subject) ? null : known);
+        change(subject.subject());
+    }
+
+    private void change(String subject) {
+        changed.add(subject);
+        maintenance.request();
+    }
+
+    /** Connects again if the link was lost without an event, which the NATS library can drop. */
+    public void checkLink() {
+        maintenance.request();
+    }
+
+    private void maintain() {
+        Optional<BusLink> current;
+        synchronized (this) {
+            if (state == State.CLOSED) {
+                return;
+            }
+            current = link;
+        }
+        if (current.isPresent() && !current.get().isOpen()) {
+            lose(current.get());
+            current = Optional.empty();
+        }
+        current.or(this::connect).ifPresent(this::renewSubscriptions);
+    }
+
+    private void lose(BusLink lost) {
+        boolean wasConnected;
+        synchronized (this) {
+            wasConnected = state == State.CONNECTED;
+            state = wasConnected ? State.RECONNECTING : state;
+            link = Optional.empty();
+        }
+        lost.close();
+        lostServer = lost.server();
+        subscribed.values().forEach(each -> each.subject().disconnected());
+        if (!wasConnected) {
+            throw new UnreachableException("the new connection to the bus was lost at once");
+        }
+        listener.onDisconnected(lost.reasonOfEnd());
+    }
+
+    /** Returns a new link; empty if the session was closed meanwhile. */
+    private Optional<BusLink> connect() {
+        BusLink next;
+        try {
+            next = connector.connect(nodes.buses(lostServer), new LinkEvents());
+        } catch (IOException e) {
+            noteFailure(e);
+            inquiry.request();
+            throw new UnreachableException("not logged in to the bus yet: " + e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+        if (!adopt(next)) {
+            next.close();
+            return Optional.empty();
+        }
+        unanswered.clear();
+        changed.addAll(subscribed.keySet());
+        return Optional.of(next);
+    }
+
+    private void noteFailure(IOException failure) {
+        ClientException explained = nodes.explain(failure);
+        synchronized (this) {
+            if (state == State.STARTING) {
+                startFailure = Optional.of(explained);
+                refusedLogins = explained instanceof UnreachableException ? 0 : refusedLogins + 1;
+            }
+        }
+    }
+
+    private synchronized boolean adopt(BusLink next) {
+        link = state == State.CLOSED ? link : Optional.of(next);
+        return state != State.CLOSED;
+    }
+
+    private void renewSubscriptions(BusLink current) {
+        for (String subject : List.copyOf(changed)) {
+            changed.remove(subject);
+            denied.remove(subject);
+            if (subscribed.containsKey(subject)) {
+                current.subscribe(subject);
+                unanswered.add(subject);
+            } else {
+                current.unsubscribe(subject);
+            }
+        }
+        if (unanswered.isEmpty()) {
+            return;
+        }
+        if (!current.flush()) {
+            maintenance.request(); // the server is slow, or the link is lost
+            return;
+        }
+        if (enterConnected()) {
+            listener.onConnected(current.server());
+        }
+        for (String subject : unanswered) {
+            Subscribed answered = subscribed.get(subject);
+            if (answered != null && !denied.contains(subject) && !changed.contains(subject)) {
+                answered.retries().reset();
+                answered.subject().granted(current);
+            }
+        }
+        unanswered.clear();
+    }
+
+    private synchronized boolean enterConnected() {
+        boolean isNew = state == State.STARTING || state == State.RECONNECTING;
+        state = isNew ? State.CONNECTED : state;
+        return isNew;
+    }
+
+    /** Asks a node over HTTP for the current nodes, and so whether this identity is refused for good, which the bus does not say. */
+    private void askWhetherRevoked() {
+        try {
+            nodes.fetch();
+        } catch (RevokedException e) {
+            synchronized (this) {
+                startFailure = Optional.of(e);
+            }
+            close();
+            onEnd.accept(e);
+        } catch (ClientException e) {
+            ClientLog.debug("no node could be asked for the others: {0}", e.getMessage());
+        }
+    }
+
+    private final class LinkEvents implements BusLink.Events {
+        @Override
+        public void arrived(BusMessage message) {
+            Subscribed receiver = subscribed.get(message.subject());
+            if (receiver != null) {
+                receiver.subject().arrived(message);
+            }
+        }
+
+        @Override
+        public void denied(String subject) {
+            subscribed.forEach((name, each) -> {
+                if ((name.equals(subject) || each.subject().publishesOn(subject)) && denied.add(name)) {
+                    each.subject().denied();
+                    runtime.schedule(each.retries().next(), () -> change(name));
+                }
+            });
+        }
+
+        @Override
+        public void lost() {
+            maintenance.request();
+        }
+
+        @Override
+        public void failed(Throwable failure) {
+            onEnd.accept(failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        Optional<BusLink> last;
+        synchronized (this) {
+            state = State.CLOSED;
+            last = link;
+            link = Optional.empty();
+        }
+        last.ifPresent(BusLink::close);
+    }
+}

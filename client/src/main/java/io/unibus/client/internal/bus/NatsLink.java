@@ -1,0 +1,278 @@
+package io.unibus.client.internal.bus;
+
+import io.nats.client.Connection;
+import io.nats.client.ConnectionListener;
+import io.nats.client.ErrorListener;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.ReadListener;
+import io.nats.client.Statistics;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
+import io.unibus.client.FilteredDataPort;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.runtime.ClientLog;
+import java.io.IOException;
+import java.net.URI;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A link through jnats. The library must not reconnect by itself, because it would first send what it had queued, and so out
+ * of order. Events come on its reader, so that a message reaches its room without a dispatcher in between.
+ */
+public final class NatsLink implements BusLink {
+    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
+    private static final int PINGS_WITHOUT_ANSWER = 2;
+    private static final int MAX_QUEUED = 16_384;
+
+    /** The time-out with which the library does not wait; with zero it would wait for ever. */
+    private static final @Nullable Duration NO_WAIT = null;
+
+    /** Longer than it takes to notice a dead connection, which ends the wait too. */
+    private static final Duration FLUSH_LIMIT = Duration.ofSeconds(10);
+
+    private static final String MESSAGE_ID = "Nats-Msg-Id";
+    private static final byte[] NO_BYTES = {};
+    private static final Pattern VIOLATION = Pattern.compile(
+            "permissions violation for (subscription|publish) to \"([^\"]+)\".*", Pattern.CASE_INSENSITIVE);
+
+    private final Connection connection;
+    private final String server;
+    private final AtomicLong discarded;
+    private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
+
+    /** Held during a flush, or the library's counter of flushes would count those of others. It guards nothing else. */
+    private final ReentrantLock flushing = new ReentrantLock();
+
+    private NatsLink(Connection connection, AtomicLong discarded) {
+        this.connection = connection;
+        this.server = String.valueOf(connection.getConnectedUrl());
+        this.discarded = discarded;
+    }
+
+    /** @param tls the trusted certificates; empty for those of the platform */
+    public static Connector connector(BusLogin login, String inboxPrefix, Optional<SSLContext> tls) {
+        return (servers, events) -> {
+            AtomicLong discarded = new AtomicLong();
+            AtomicReference<@Nullable SSLException> distrust = new AtomicReference<>();
+            Options.Builder options = Options.builder()
+                    .servers(servers.stream().map(URI::toString).toArray(String[]::new))
+                    .noRandomize()
+                    .noEcho()
+                    .connectionName("unibus client")
+                    .authHandler(login)
+                    .inboxPrefix(inboxPrefix)
+                    .connectionTimeout(CONNECT_LIMIT)
+                    .maxReconnects(0)
+                    .pingInterval(PING_INTERVAL)
+                    .maxPingsOut(PINGS_WITHOUT_ANSWER)
+                    .maxMessagesInOutgoingQueue(MAX_QUEUED)
+                    .callbackExecutor(new DirectExecutorService())
+                    .readListener(new MessageDelivery(events))
+                    .errorListener(new ConnectionErrors(events, discarded, distrust))
+                    .dataPortType(FilteredDataPort.class.getName())
+                    .connectionListener((connection, event) -> {
+                        if (event == ConnectionListener.Events.CLOSED) {
+                            events.lost();
+                        }
+                    });
+            tls.ifPresent(options::sslContext);
+            try {
+                return new NatsLink(Nats.connect(options.build()), discarded);
+            } catch (IOException e) { // which lacks the reason
+                throw Objects.requireNonNullElse(distrust.get(), e);
+            }
+        };
+    }
+
+    @Override
+    public String server() {
+        return server;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return connection.getStatus() == Connection.Status.CONNECTED;
+    }
+
+    @Override
+    public String reasonOfEnd() {
+        @Nullable String error = connection.getLastError();
+        return error == null || error.isEmpty() ? "the node closed it, or did not answer" : error;
+    }
+
+    @Override
+    public void subscribe(String subject) {
+        unsubscribe(subject);
+        try {
+            subscriptions.put(subject, connection.subscribe(subject));
+        } catch (IllegalStateException e) {
+            ClientLog.debug("not subscribed to {0} on a link that has ended: {1}", subject, e.getMessage());
+        }
+    }
+
+    @Override
+    public void unsubscribe(String subject) {
+        try {
+            Optional.ofNullable(subscriptions.remove(subject)).ifPresent(Subscription::unsubscribe);
+        } catch (IllegalStateException e) {
+            ClientLog.debug("not unsubscribed from {0} on a link that has ended: {1}", subject, e.getMessage());
+        }
+    }
+
+    @Override
+    public boolean publish(String subject, String id, byte[] bytes) {
+        long before = discarded.get();
+        try {
+            connection.publish(subject, id.isEmpty() ? null : new Headers().put(MESSAGE_ID, id), bytes);
+            return discarded.get() == before;
+        } catch (IllegalStateException e) { // closed, or its queue is full
+            return false;
+        } catch (IllegalArgumentException e) { // the server has announced limits that no node has
+            ClientLog.warn("leaving the bus at {0}, which refuses a valid message: {1}", server, e.getMessage());
+            close();
+            return false;
+        }
+    }
+
+    @Override
+    public boolean flush() {
+        Statistics statistics = connection.getStatistics();
+        flushing.lock();
+        try {
+            if (!isOpen()) {
+                return false;
+            }
+            long before = statistics.getFlushCounter();
+            connection.flush(FLUSH_LIMIT);
+            return statistics.getFlushCounter() > before; // the library also returns when it could not ask the server
+        } catch (TimeoutException | IllegalStateException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            flushing.unlock();
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            connection.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Takes each message from the queue of its subscription as soon as the library has put it there. */
+    private record MessageDelivery(Events events) implements ReadListener {
+        @Override
+        public void message(String operation, Message message) {
+            @Nullable Subscription subscription = message.getSubscription();
+            try {
+                if (subscription != null && dequeue(subscription)) {
+                    events.arrived(convert(subscription.getSubject(), message));
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException | Error e) {
+                events.failed(e); // the library would hide an exception, and stop reading after an error
+            }
+        }
+
+        /** Empties the queue of a subscription, and returns whether that is still active. */
+        private static boolean dequeue(Subscription subscription) throws InterruptedException {
+            try {
+                var unused = subscription.nextMessage(NO_WAIT);
+                return true;
+            } catch (IllegalStateException e) {
+                return false;
+            }
+        }
+
+        /** Converts a message. The server's headers come after any of the same name from the publisher. */
+        private static BusMessage convert(String subject, Message message) {
+            byte @Nullable [] data = message.getData(); // null when the publisher's headers look like a status message
+            byte[] bytes = data == null ? NO_BYTES : data;
+            @Nullable Headers headers = message.getHeaders();
+            if (headers == null) {
+                return new BusMessage(subject, "", 0, Optional.empty(), bytes);
+            }
+            @Nullable String id = headers.getFirst(MESSAGE_ID);
+            return new BusMessage(
+                    subject,
+                    id == null || id.length() > StoredFrame.MAX_ID_LENGTH ? "" : id,
+                    position(headers.getLast("Nats-Sequence")),
+                    time(headers.getLast("Nats-Time-Stamp")),
+                    bytes);
+        }
+
+        private static long position(@Nullable String text) {
+            try {
+                return text == null ? 0 : Long.parseLong(text);
+            } catch (NumberFormatException e) {
+                return 0;
+            }
+        }
+
+        private static Optional<Instant> time(@Nullable String text) {
+            try {
+                return Optional.ofNullable(text)
+                        .map(Instant::parse)
+                        .map(time -> Instant.ofEpochMilli(time.toEpochMilli()));
+            } catch (DateTimeParseException | ArithmeticException e) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    private record ConnectionErrors(
+            Events events, AtomicLong discarded, AtomicReference<@Nullable SSLException> distrust)
+            implements ErrorListener {
+        @Override
+        public void errorOccurred(Connection connection, String error) {
+            Matcher violation = VIOLATION.matcher(error);
+            if (violation.matches()) {
+                events.denied(violation.group(2));
+            } else {
+                ClientLog.debug("the bus reports an error: {0}", error);
+            }
+        }
+
+        @Override
+        public void exceptionOccurred(Connection connection, Exception failure) {
+            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+                if (cause instanceof SSLHandshakeException refusal
+                        && refusal.getCause() instanceof CertificateException) {
+                    distrust.set(refusal);
+                }
+            }
+            ClientLog.debug("exception on the connection to the bus: {0}", failure);
+        }
+
+        @Override
+        public void messageDiscarded(Connection connection, Message message) {
+            discarded.incrementAndGet();
+        }
+    }
+}

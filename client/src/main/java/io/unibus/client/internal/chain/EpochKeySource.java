@@ -1,0 +1,19 @@
+package io.unibus.client.internal.chain;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.RoomForgedException;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.frame.EpochFrameKey;
+
+/** Provides the keys of rooms in the form that frames need, and keeps the raw ones to itself. Thread-safe. */
+public interface EpochKeySource {
+    /**
+     * Fetches and opens this identity's key of an epoch.
+     *
+     * @param epochLink the link of the chain that began the epoch
+     * @throws ProblemException {@code key-not-found} when this identity has none
+     * @throws RoomForgedException when it is not the key that an owner committed to
+     */
+    EpochFrameKey frameKey(PinnedChain chain, RoomLink epochLink);
+}

@@ -1,0 +1,165 @@
+package io.unibus.client.internal.chain;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.RoomForgedException;
+import io.unibus.client.RoomForkedException;
+import io.unibus.client.RoomRolledBackException;
+import io.unibus.client.internal.http.ControlPlane;
+import io.unibus.client.internal.http.NotFoundAsEmpty;
+import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomLinks;
+import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.ChainRoomId;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.LinkContent;
+import io.unibus.protocol.chain.RoomLink;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * The verified chains of one identity's rooms. Verifies the new links that a node shows, and stores them. Thread-safe
+ * without a lock: threads and processes may verify the same links at once, and the pins store each of them once.
+ */
+public final class RoomChains {
+    /**
+     * The number of comparisons between chain and member list before the node is blamed. The first list may come from
+     * another node than the links, which is behind until it is asked for a link that it lacks.
+     */
+    private static final int MAX_COMPARISONS = 2;
+
+    /** The code with which a node refuses a change that lacks its link. */
+    private static final String NOT_ADOPTED = "link-does-not-match";
+
+    private final ControlPlane client;
+    private final ChainPins pins;
+
+    public RoomChains(ControlPlane client, ChainPins pins) {
+        this.client = client;
+        this.pins = pins;
+    }
+
+    /** Returns the verified chain without asking the node. */
+    public Optional<PinnedChain> known(RoomId room) {
+        return pins.find(room);
+    }
+
+    /**
+     * Verifies the new links of a room's chain, and stores them page by page: links that were verified before a failure
+     * are kept.
+     *
+     * @return empty for a room without a chain: one without encryption, or one that no owner has adopted yet
+     * @throws RoomRolledBackException when links that were verified before are missing
+     * @throws RoomForkedException when another chain was signed
+     * @throws RoomForgedException when a link was signed by somebody who was not allowed to
+     */
+    public Optional<PinnedChain> refresh(RoomId room) {
+        return read(room, pins.find(room), pins::append);
+    }
+
+    private Optional<PinnedChain> read(
+            RoomId room, Optional<PinnedChain> known, BiConsumer<List<RoomLink>, PinnedChain> store) {
+        Optional<PinnedChain> chain = new ChainReader(client, room, store, ChainReader.MAX_BYTES).read(known);
+        if (chain.isEmpty() && ChainRoomId.hasForm(room)) {
+            throw new RoomForgedException(room, "it has no chain of members, although its id was derived from one.");
+        }
+        return chain;
+    }
+
+    /** Returns the refusal to use an encrypted room for which {@link #refresh} has found no chain. */
+    public static ProblemException notAdopted(RoomId room) {
+        return new ProblemException(
+                422,
+                NOT_ADOPTED,
+                "Room " + room + " has no signed chain of members yet, like all rooms of programs for version 0.0: an"
+                        + " owner adds one with `unibus room adopt " + room + "`.");
+    }
+
+    /** Returns whether a failure to verify a room is that of {@link #notAdopted}. */
+    public static boolean isNotAdopted(ClientException failure) {
+        return failure instanceof ProblemException problem && problem.hasCode(NOT_ADOPTED);
+    }
+
+    /** Stores a link that this client has signed and the node has accepted. */
+    public void accept(ChainState after) {
+        List<RoomLink> added = List.of(after.link());
+        Optional<PinnedChain> before = pins.find(after.room());
+        if (before.isEmpty()) {
+            pins.append(added, PinnedChain.of(added, after));
+        } else if (after.link().content().previous().equals(before.get().head().hash())) {
+            pins.append(added, before.get().followedBy(added, after));
+        }
+    }
+
+    /**
+     * Verifies the new links of a room's chain, and that the node lists exactly the members of the chain. The list is
+     * requested after the links, so it may also show what later links have changed.
+     *
+     * @throws RoomForgedException when the node lists too many or too few; the message names them
+     */
+    public Optional<PinnedChain> confirm(RoomId room) {
+        Optional<PinnedChain> chain = refresh(room);
+        for (int comparisons = 1; chain.isPresent(); comparisons++) {
+            MemberComparison comparison = new MemberComparison(chain.get().state(), client.members(room));
+            if (comparison.difference().isEmpty()) {
+                return chain;
+            }
+            chain = read(room, chain, (links, after) -> {
+                pins.append(links, after);
+                comparison.explainBy(links);
+            });
+            Optional<String> difference = comparison.difference();
+            if (difference.isEmpty()) {
+                return chain;
+            }
+            if (comparisons == MAX_COMPARISONS) {
+                throw new RoomForgedException(room, difference.get());
+            }
+        }
+        return chain;
+    }
+
+    /**
+     * Requires that a node which does not know a link yet reads the latest state from a quorum, so that the next {@link
+     * #refresh} shows the link if it exists.
+     */
+    void requireQuorum(RoomId room, long number) {
+        RoomLinks unused = client.links(room, number);
+    }
+
+    /** Returns whether the node has accepted a link. */
+    public boolean isAccepted(RoomLink link) {
+        RoomId room = link.content().room();
+        return NotFoundAsEmpty.of(() -> client.links(room, link.number()))
+                .flatMap(there -> there.links().stream().findFirst())
+                .filter(link.encoded()::equals)
+                .isPresent();
+    }
+
+    /**
+     * Reads and verifies a room's whole chain as the node shows it, regardless of what was verified before. Stores
+     * nothing.
+     */
+    public PinnedChain readWhole(RoomId room, List<RoomLink> into) {
+        return new ChainReader(client, room, (links, chain) -> into.addAll(links), ChainReader.MAX_BYTES)
+                .read(Optional.empty())
+                .orElseThrow(() -> new RoomForgedException(room, "it has no chain of members."));
+    }
+
+    public void replace(List<RoomLink> links, PinnedChain chain) {
+        pins.replace(links, chain);
+    }
+
+    /** Returns the first links of all verified rooms with this subject. */
+    List<LinkContent> firstLinks(Subject subject) {
+        return pins.firstLinks(subject);
+    }
+
+    /** Returns the stored links from a number on. */
+    public List<RoomLink> storedLinks(RoomId room, long from) {
+        return pins.links(room, from);
+    }
+}

@@ -1,0 +1,244 @@
+package io.unibus.client.internal.chain;
+
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.ClientException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.RoomForgedException;
+import io.unibus.client.SealingException;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Epoch;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainRules;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.LinkOutcome;
+import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.frame.EpochFrameKey;
+import io.unibus.protocol.frame.FrameKeySource;
+import io.unibus.protocol.frame.KnownChain;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * The chain and the keys of an encrypted room in the form that frames need, updated from {@link RoomChains}. All lanes of the
+ * room share them. A key is added before the link that begins its epoch is used for sealing.
+ *
+ * <p>New frames are sealed by the latest link that was fetched. The chain by which frames are received can be behind it,
+ * until the frames that arrived earlier have been handled. Thread-safe; nodes and disks are asked without its lock.
+ */
+public final class RoomEpochs implements FrameKeySource, AutoCloseable {
+    /** The number of keys at which a room with history forgets those of the past, which its readers can fetch again. */
+    private static final int MOST_KEYS = 64;
+
+    private final Endpoint self;
+    private final RoomChains chains;
+    private final EpochKeySource keySource;
+    private final LongSupplier nanoTime;
+    private final KnownChain chain;
+    private final Map<Epoch, EpochFrameKey> keys = new ConcurrentHashMap<>();
+
+    /** The state after the latest link that was fetched. */
+    private ChainState latest;
+
+    /** The time from which on a quorum has confirmed that there are no links but the known ones. */
+    private long confirmedAt;
+
+    private boolean closed;
+
+    private RoomEpochs(
+            Endpoint self, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime, ChainState state) {
+        this.self = self;
+        this.chains = chains;
+        this.keySource = keySource;
+        this.nanoTime = nanoTime;
+        this.chain = KnownChain.startingAt(state, nanoTime.getAsLong());
+        this.latest = state;
+        this.confirmedAt = nanoTime.getAsLong();
+    }
+
+    /**
+     * Opens the current key of a room.
+     *
+     * @throws ClientException when the node does not answer, or the key differs from what the owners signed
+     */
+    public static RoomEpochs open(
+            Endpoint self, PinnedChain verified, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime) {
+        RoomEpochs epochs = new RoomEpochs(self, chains, keySource, nanoTime, verified.state());
+        epochs.addKey(verified, verified.state().epoch());
+        return epochs;
+    }
+
+    public RoomId room() {
+        return chain.room();
+    }
+
+    public KnownChain chain() {
+        return chain;
+    }
+
+    @Override
+    public Optional<EpochFrameKey> keyOf(Epoch epoch) {
+        return Optional.ofNullable(keys.get(epoch));
+    }
+
+    /** Returns the state whose epoch and head new frames name. */
+    public synchronized ChainState sealingState() {
+        return latest;
+    }
+
+    /** Returns the key for sealing, that of the epoch after a state of this chain. */
+    public EpochFrameKey sealingKey(ChainState state) {
+        return keyOf(state.epoch())
+                .orElseThrow(() -> new SealingException("the key of room " + room() + ", epoch " + state.epoch()
+                        + " is not known here: ask an owner to rekey the room"));
+    }
+
+    /** Fetches and verifies the new links, and the key of the latest epoch, for sealing. Returns the last link's number. */
+    long fetchLatest() {
+        PinnedChain verified = chains.refresh(room()).orElseThrow(() -> RoomChains.notAdopted(room()));
+        ChainState last = verified.state();
+        if (last.member(self).isPresent() && !keys.containsKey(last.epoch())) {
+            addKey(verified, last.epoch());
+        }
+        synchronized (this) {
+            latest = last.head().number() > latest.head().number() ? last : latest;
+            return latest.head().number();
+        }
+    }
+
+    /** Fetches like {@link #fetchLatest}, from a node that has first made sure with a quorum that it knows every link. */
+    long fetchConfirmed() {
+        long begun = nanoTime.getAsLong();
+        long known = chains.known(room())
+                .map(PinnedChain::head)
+                .orElseGet(chain::head)
+                .number();
+        chains.requireQuorum(room(), known + 1);
+        long last = fetchLatest();
+        synchronized (this) {
+            confirmedAt = begun - confirmedAt > 0 ? begun : confirmedAt;
+        }
+        return last;
+    }
+
+    /** Extends the chain by which frames are received up to a link that was fetched. */
+    public void advanceTo(long number) {
+        long known = chain.head().number();
+        if (number > known) {
+            append(chains.storedLinks(room(), known + 1), number);
+        }
+    }
+
+    /** Adds links up to a number, one state at a time, since each has all members. */
+    private synchronized void append(List<RoomLink> links, long number) {
+        for (RoomLink link : links) {
+            if (link.number() > chain.head().number() && link.number() <= number) {
+                if (!(ChainRules.next(chain.state(), link) instanceof LinkOutcome.Accepted accepted)) {
+                    throw new RoomForgedException(
+                            room(), "link " + link.number() + " does not follow the previous one.");
+                }
+                chain.append(accepted.state(), nanoTime.getAsLong());
+            }
+        }
+        if (latest.policy().history().isEmpty()) { // no frame of these epochs is accepted any more
+            forgetPastKeys().forEach(EpochFrameKey::close);
+        }
+    }
+
+    /** Removes and returns the keys of the epochs before the previous one. */
+    private List<EpochFrameKey> forgetPastKeys() {
+        long previous = chain.state().epoch().number() - 1;
+        List<EpochFrameKey> forgotten = new ArrayList<>();
+        keys.entrySet().removeIf(entry -> entry.getKey().number() < previous && forgotten.add(entry.getValue()));
+        return forgotten;
+    }
+
+    /**
+     * Fetches the link with a number if needed, and returns whether it is known. If it does not exist, this also holds
+     * for the frames that arrived before, so that a member cannot cause a request with each frame.
+     *
+     * @param arrivedAt when the frame came that names it, by the monotonic clock
+     */
+    public boolean fetchLink(long number, long arrivedAt) {
+        if (number < chain.firstNumber()) {
+            prepend(chains.storedLinks(room(), Math.max(1, number)));
+        } else if (number <= sealingState().head().number()) {
+            advanceTo(number);
+        } else if (!isConfirmedSince(arrivedAt)) {
+            long last = fetchLatest();
+            advanceTo(Math.min(number, number > last ? fetchConfirmed() : last));
+        }
+        return number >= chain.firstNumber() && number <= chain.head().number();
+    }
+
+    private synchronized boolean isConfirmedSince(long time) {
+        return confirmedAt - time > 0;
+    }
+
+    private synchronized void prepend(List<RoomLink> earlier) {
+        for (int i = earlier.size() - 1; i >= 0; i--) {
+            if (earlier.get(i).number() < chain.firstNumber()) {
+                chain.prepend(earlier.get(i));
+            }
+        }
+    }
+
+    /** Fetches the key of an epoch if needed, and returns whether it is known. */
+    public boolean fetchKey(Epoch epoch) {
+        if (keys.containsKey(epoch)) {
+            return true; // another reader has fetched it meanwhile
+        }
+        Optional<PinnedChain> verified =
+                chains.known(room()).filter(known -> known.epochStart(epoch).isPresent());
+        try {
+            verified.ifPresent(known -> addKey(known, epoch));
+            return verified.isPresent();
+        } catch (ProblemException e) {
+            if (e.hasCode("key-not-found")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private void addKey(PinnedChain verified, Epoch epoch) {
+        RoomLink epochLink = verified.epochStart(epoch)
+                .flatMap(start -> chains.storedLinks(room(), start.link().number()).stream()
+                        .findFirst())
+                .orElseThrow(() -> new RoomForgedException(
+                        room(), "epoch " + epoch + " began with a link that is not known here."));
+        EpochFrameKey key = keySource.frameKey(verified, epochLink);
+        synchronized (this) {
+            if (keys.size() >= MOST_KEYS) {
+                var unused = forgetPastKeys(); // not wiped, since a reader may be using one
+            }
+            if (closed || keys.putIfAbsent(epoch, key) != null) {
+                key.close();
+            }
+            if (closed) {
+                throw new ClientClosedException("room " + room() + " was closed");
+            }
+        }
+    }
+
+    public synchronized boolean isClosed() {
+        return closed;
+    }
+
+    /** Wipes the keys. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        keys.values().forEach(EpochFrameKey::close);
+        keys.clear();
+    }
+
+    @Override
+    public String toString() {
+        return "RoomEpochs[" + chain + "]";
+    }
+}

@@ -1,0 +1,102 @@
+package io.unibus.client.internal.chain;
+
+import io.unibus.client.AmbiguousRoomException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.RoomForgedException;
+import io.unibus.client.internal.http.ControlPlane;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.ChainRoomId;
+import io.unibus.protocol.chain.LinkContent;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the rooms of an identity by id or subject. The node maps subjects to rooms; to prevent it from substituting
+ * another room, its answer is compared with the chains that were verified before. Thread-safe.
+ */
+public final class RoomFinder {
+    private final ControlPlane client;
+    private final Endpoint self;
+    private final RoomChains chains;
+
+    public RoomFinder(ControlPlane client, Endpoint self, RoomChains chains) {
+        this.client = client;
+        this.self = self;
+        this.chains = chains;
+    }
+
+    public RoomId find(String name) {
+        List<MemberRoom> listed = client.roomsOf(self);
+        Optional<MemberRoom> byId = listed.stream()
+                .filter(room -> room.roomId().value().equals(name))
+                .findFirst();
+        byId.ifPresent(room -> requireNoOther(room, listed));
+        return byId.or(() -> listed.stream()
+                        .filter(room -> room.subject().value().equals(name))
+                        .findFirst()
+                        .map(this::confirmed))
+                .map(MemberRoom::roomId)
+                .orElseThrow(() -> new ProblemException(
+                        404,
+                        "room-not-found",
+                        "You are not a member of a room with the id or subject " + name
+                                + "; `unibus room list` shows your rooms."));
+    }
+
+    /**
+     * Requires that the id of a room is not the subject of another. Whoever creates an unencrypted room chooses its id, and
+     * could otherwise get the messages for a room of that subject.
+     */
+    private void requireNoOther(MemberRoom found, List<MemberRoom> listed) {
+        RoomId id = found.roomId();
+        if (ChainRoomId.hasForm(id) || id.isGenerated()) { // nobody means a subject by that
+            return;
+        }
+        Stream<RoomId> named = listed.stream()
+                .filter(room -> room.subject().value().equals(id.value()))
+                .map(MemberRoom::roomId);
+        Stream<RoomId> verified =
+                chains.firstLinks(new Subject(id.value())).stream().map(LinkContent::room);
+        Stream.concat(named, verified)
+                .filter(room -> !room.equals(id))
+                .findFirst()
+                .ifPresent(other -> {
+                    throw new AmbiguousRoomException(id, found.subject(), other);
+                });
+    }
+
+    private MemberRoom confirmed(MemberRoom listed) {
+        RoomId room = listed.roomId();
+        Subject subject = listed.subject();
+        Optional<PinnedChain> chain = chains.known(room);
+        if (chain.isEmpty() && listed.policy().encrypted()) {
+            chain = chains.refresh(room);
+        }
+        if (chain.filter(signed -> !signed.state().subject().equals(subject)).isPresent()) {
+            throw new RoomForgedException(room, "its subject is " + subject + ".");
+        }
+        List<LinkContent> begun = chains.firstLinks(subject);
+        if (!begun.isEmpty() && !isLatestOfOneCreator(room, begun)) {
+            throw new AmbiguousRoomException(
+                    subject, room, begun.stream().map(LinkContent::room).toList());
+        }
+        return listed;
+    }
+
+    /**
+     * Returns whether a room is the newest of those with its subject, and all of them have the same creator. A creator
+     * has several of them after setting up a new bus, for example.
+     */
+    private static boolean isLatestOfOneCreator(RoomId room, List<LinkContent> begun) {
+        LinkContent latest =
+                begun.stream().max(Comparator.comparing(LinkContent::time)).orElseThrow();
+        return latest.room().equals(room)
+                && begun.stream().map(LinkContent::author).distinct().count() == 1;
+    }
+}

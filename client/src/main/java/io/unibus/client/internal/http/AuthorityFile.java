@@ -1,0 +1,68 @@
+package io.unibus.client.internal.http;
+
+import io.unibus.protocol.MalformedException;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.Collection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** Reads the certificates of trusted authorities from a PEM file. */
+public final class AuthorityFile {
+    private AuthorityFile() {}
+
+    /**
+     * Returns a TLS context that trusts only the authorities in a file.
+     *
+     * @throws MalformedException when the file cannot be read or holds no certificate
+     */
+    public static SSLContext trust(Path file) {
+        try {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate certificate : read(file)) {
+                store.setCertificateEntry("ca" + store.size(), certificate);
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+            trust.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("every Java platform has TLS and PKIX", e);
+        }
+    }
+
+    private static Collection<? extends Certificate> read(Path file) {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+            Collection<? extends Certificate> found =
+                    CertificateFactory.getInstance("X.509").generateCertificates(in);
+            if (found.isEmpty()) {
+                throw unusable(file, "is empty");
+            }
+            return found;
+        } catch (CertificateException e) {
+            throw unusable(file, "does not hold certificates as PEM");
+        } catch (NoSuchFileException e) {
+            throw unusable(file, "does not exist");
+        } catch (IOException e) {
+            throw unusable(file, "cannot be read (" + e + ")");
+        }
+    }
+
+    private static MalformedException unusable(Path file, String why) {
+        return new MalformedException(
+                "certificate",
+                file + " " + why + ": name the certificate of the nodes' authority; for a node with --tls auto,"
+                        + " `unibus ca` on its host prints it");
+    }
+}

@@ -1,0 +1,115 @@
+package io.unibus.client.internal.http;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
+import java.net.URI;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Sends requests to any node of a cluster. Stays with one node as long as it answers. Tries the next one when a node
+ * cannot be reached or says that it cannot decide now, since both mean that it has changed nothing; does not repeat a
+ * write of unknown outcome. Thread-safe.
+ */
+public final class ClusterHttp {
+    private static final int UNAVAILABLE = 503;
+
+    private final Function<URI, NodeHttp> connector;
+    private final boolean requiresTls;
+    /** The nodes in the order in which they are tried. */
+    private List<NodeHttp> nodes;
+
+    public ClusterHttp(URI first, Function<URI, NodeHttp> connector) {
+        this.connector = connector;
+        this.nodes = List.of(connector.apply(first));
+        this.requiresTls = isTls(first);
+    }
+
+    private static boolean isTls(URI url) {
+        return "https".equalsIgnoreCase(url.getScheme());
+    }
+
+    /**
+     * Adds nodes after those that are known. Leaves out URLs without TLS if the first one has it: requests must not fall
+     * back to clear text, and a node behind a proxy with TLS reports the URL that it has itself, without TLS.
+     */
+    public synchronized void addNodes(List<URI> urls) {
+        List<NodeHttp> known = new ArrayList<>(nodes);
+        for (URI url : urls) {
+            if (requiresTls && !isTls(url)) {
+                continue;
+            }
+            if (known.stream().noneMatch(node -> node.url().equals(url))) {
+                known.add(connector.apply(url));
+            }
+        }
+        nodes = List.copyOf(known);
+    }
+
+    /** Returns the node that is tried first. */
+    public synchronized URI preferred() {
+        return nodes.get(0).url();
+    }
+
+    private synchronized List<NodeHttp> orderedNodes() {
+        return nodes;
+    }
+
+    private synchronized void putLast(NodeHttp node) {
+        List<NodeHttp> reordered = new ArrayList<>(nodes);
+        reordered.remove(node);
+        reordered.add(node);
+        nodes = List.copyOf(reordered);
+    }
+
+    public byte[] get(String path) {
+        return tryNodes(node -> node.get(path));
+    }
+
+    public byte[] post(String path, byte[] json) {
+        return tryNodes(node -> node.post(path, json));
+    }
+
+    public byte[] post(String path) {
+        return tryNodes(node -> node.post(path));
+    }
+
+    public void delete(String path, byte[] json) {
+        tryNodes(node -> {
+            node.delete(path, json);
+            return json;
+        });
+    }
+
+    public byte[] request(String method, String path, byte[] body) {
+        return tryNodes(node -> node.request(method, path, body));
+    }
+
+    /** Reads a resource that is not JSON, with the headers of the answer. */
+    public HttpResponse<byte[]> fetch(String path, String mediaType) {
+        return tryNodes(node -> node.fetch(path, mediaType));
+    }
+
+    private <T> T tryNodes(Function<NodeHttp, T> request) {
+        Optional<ClientException> failure = Optional.empty();
+        for (NodeHttp node : orderedNodes()) {
+            try {
+                return request.apply(node);
+            } catch (UnreachableException e) {
+                failure = Optional.of(e);
+                putLast(node);
+            } catch (ProblemException e) {
+                if (e.status() != UNAVAILABLE) {
+                    throw e;
+                }
+                failure = Optional.of(e);
+                putLast(node);
+            }
+        }
+        throw failure.orElseThrow();
+    }
+}

@@ -1,0 +1,33 @@
+package io.unibus.client.internal.http;
+
+import io.unibus.protocol.BusNode;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Member;
+import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomLinks;
+import java.net.URI;
+import java.util.List;
+
+/** The routes of the nodes that a connected client reads. Each call waits for its answer. Thread-safe. */
+public interface ControlPlane {
+    List<BusNode> nodes();
+
+    /** Adds nodes of the same cluster, which are tried when the first one does not answer or cannot decide. */
+    void addNodes(List<URI> urls);
+
+    /** Returns the node that is tried first. */
+    URI preferred();
+
+    List<MemberRoom> roomsOf(Endpoint member);
+
+    Room room(RoomId room);
+
+    List<Member> members(RoomId room);
+
+    RoomLinks links(RoomId room, long from);
+
+    /** Returns a page of at most {@code limit} frames after a position. */
+    HistoryPage history(RoomId room, long after, int limit);
+}

@@ -1,0 +1,249 @@
+package io.unibus.client.internal.http;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.UntrustedNodeException;
+import io.unibus.protocol.ApiLevel;
+import io.unibus.protocol.Headers;
+import io.unibus.protocol.MalformedException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends requests to one node over HTTP/1.1, each with limits of time and answer size. Follows no redirects and repeats
+ * nothing. Thread-safe.
+ */
+public final class NodeHttp {
+    private static final byte[] NO_BODY = {};
+    private static final String JSON = "application/json";
+    /** Part of Java's message for an answer that is not HTTP, such as a TLS alert. */
+    private static final String NO_HTTP = "parsing HTTP/1.1 status line";
+
+    private final URI url;
+    private final Optional<RequestSigner> caller;
+    private final Duration requestTimeout;
+    private final HttpClient http;
+
+    /**
+     * @param caller signs each request; empty for requests that need no caller
+     * @param tls the trusted certificates; empty for the authorities of the Java platform
+     */
+    public NodeHttp(
+            URI url,
+            Optional<RequestSigner> caller,
+            Optional<SSLContext> tls,
+            Duration connectTimeout,
+            Duration requestTimeout) {
+        this.url = requireHttp(url);
+        this.caller = caller;
+        this.requestTimeout = requestTimeout;
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .connectTimeout(connectTimeout);
+        if (url.getScheme().equalsIgnoreCase("https")) {
+            tls.ifPresent(builder::sslContext);
+        } else {
+            builder.sslContext(new UnusedTlsContext()).sslParameters(new SSLParameters());
+        }
+        this.http = builder.build();
+    }
+
+    /**
+     * A context that cannot make connections, for a client that only uses plain HTTP. Without one, Java would read all
+     * authorities of the platform, which takes a tenth of a second.
+     */
+    private static final class UnusedTlsContext extends SSLContext {
+        UnusedTlsContext() {
+            super(null, null, "none");
+        }
+    }
+
+    public URI url() {
+        return url;
+    }
+
+    /** Sends a request that reads or writes, depending on the method; fails like {@link #get} or {@link #post}. */
+    public byte[] request(String method, String path, byte[] body) {
+        try {
+            return method.equals("GET") && body.length == 0 ? get(path) : write(method, path, body);
+        } catch (IllegalArgumentException e) { // of the URI, or of the method
+            throw new MalformedException("request", method + " " + path + " cannot be sent: " + e.getMessage());
+        }
+    }
+
+    /** Sends a GET request. Without an answer it throws {@link UnreachableException}. */
+    public byte[] get(String path) {
+        return fetch(path, JSON).body();
+    }
+
+    /** Sends a GET request for a media type. Without an answer it throws {@link UnreachableException}. */
+    public HttpResponse<byte[]> fetch(String path, String mediaType) {
+        try {
+            return exchange("GET", path, NO_BODY, mediaType);
+        } catch (OutcomeUnknownException e) {
+            throw new UnreachableException(
+                    "no answer from " + url + " to GET " + path + " (" + reason(e.getCause()) + "): see the node's log"
+                            + " and its " + url + "/readyz, then try again",
+                    e);
+        }
+    }
+
+    /** Sends a POST request with JSON. Without an answer it throws {@link OutcomeUnknownException}. */
+    public byte[] post(String path, byte[] json) {
+        return write("POST", path, json);
+    }
+
+    /** Sends a POST request without a body. Without an answer it throws {@link OutcomeUnknownException}. */
+    public byte[] post(String path) {
+        return write("POST", path, NO_BODY);
+    }
+
+    /**
+     * Sends a DELETE request. Without an answer it throws {@link OutcomeUnknownException}.
+     *
+     * @param json the body; empty for none
+     */
+    public void delete(String path, byte[] json) {
+        write("DELETE", path, json);
+    }
+
+    private byte[] write(String method, String path, byte[] body) {
+        try {
+            return exchange(method, path, body, JSON).body();
+        } catch (ProblemException e) {
+            if (leavesOutcomeOpen(e)) {
+                throw outcomeUnknown(method, path, e);
+            }
+            throw e;
+        }
+    }
+
+    /**
+     * Returns whether a refusal leaves the outcome of a write unknown: the node failed midway or does not know it, or a
+     * proxy timed out.
+     */
+    private static boolean leavesOutcomeOpen(ProblemException e) {
+        return e.status() == 500
+                || e.hasCode("outcome-unknown")
+                || (e.status() > 500 && e.hasCode("http-" + e.status()));
+    }
+
+    private HttpResponse<byte[]> exchange(String method, String path, byte[] body, String mediaType) {
+        URI uri = URI.create(url + path);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uri)
+                .timeout(requestTimeout)
+                .method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
+                .header("Accept", mediaType + ", application/problem+json")
+                .header(Headers.API_LEVEL, String.valueOf(ApiLevel.latest().number()));
+        if (body.length > 0) {
+            request.header("Content-Type", JSON);
+        }
+        caller.ifPresent(signer -> signer.sign(request, method, uri, body));
+        HttpResponse<byte[]> response = await(method, path, request.build());
+        if (response.statusCode() / 100 == 2) {
+            return response;
+        }
+        String contentType = response.headers().firstValue("Content-Type").orElse("");
+        throw ProblemException.ofResponse(response.statusCode(), contentType, response.body());
+    }
+
+    /**
+     * Sends a request and waits for the complete answer. The limit covers the whole exchange, also a body that arrives
+     * slowly. Does not use the future of {@code sendAsync}, which completes in the common pool: callers may occupy all
+     * threads of that pool.
+     */
+    private HttpResponse<byte[]> await(String method, String path, HttpRequest request) {
+        long deadline = System.nanoTime() + requestTimeout.toNanos();
+        try {
+            return http.send(request, BoundedBody.handler(requestTimeout));
+        } catch (HttpConnectTimeoutException e) {
+            throw failed(method, path, e);
+        } catch (IOException e) {
+            // The HTTP client may wrap the cause in an exception of the same type, and may report a timeout as a closed
+            // connection.
+            if (e instanceof HttpTimeoutException || System.nanoTime() - deadline >= 0) {
+                throw outcomeUnknown(
+                        method,
+                        path,
+                        new TimeoutException("no whole answer within " + requestTimeout.toMillis() + " ms"));
+            }
+            throw failed(method, path, e.getCause() instanceof IOException cause ? cause : e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw outcomeUnknown(method, path, e);
+        }
+    }
+
+    private ClientException failed(String method, String path, IOException cause) {
+        if (cause instanceof SSLException failure && url.getScheme().equalsIgnoreCase("https")) {
+            Optional<UntrustedNodeException> untrusted = UntrustedNodeException.of(url, failure);
+            if (untrusted.isPresent()) {
+                return untrusted.get();
+            }
+        }
+        if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+            return new UnreachableException(
+                    "cannot connect to " + url + " (" + reason(cause)
+                            + "): check that `unibus node` runs there and that the URL is right",
+                    cause);
+        }
+        return outcomeUnknown(method, path, cause);
+    }
+
+    private OutcomeUnknownException outcomeUnknown(String method, String path, Throwable cause) {
+        return new OutcomeUnknownException(
+                "the outcome of " + method + " " + path + " at " + url + " is unknown (" + reason(cause)
+                        + "): it may or may not have been carried out; check before you repeat it",
+                cause);
+    }
+
+    private static String reason(@Nullable Throwable cause) {
+        if (cause == null) {
+            return "no reason given";
+        }
+        String message = cause.getMessage();
+        if (message != null && message.startsWith(NO_HTTP)) { // the rest may be unprintable
+            return "the answer is not HTTP: use https: for a node with TLS";
+        }
+        if (message != null && !message.isBlank()) {
+            return message;
+        }
+        if (cause instanceof ConnectException) { // the HTTP client leaves its message empty
+            return cause.getCause() instanceof UnresolvedAddressException
+                    ? "the host name cannot be resolved"
+                    : "connection refused";
+        }
+        return cause.getClass().getSimpleName();
+    }
+
+    private static URI requireHttp(URI url) {
+        String scheme = url.getScheme();
+        if (!("http".equalsIgnoreCase(scheme) || "https".equalsIgnoreCase(scheme))
+                || url.getHost() == null
+                || url.getRawUserInfo() != null
+                || url.getRawQuery() != null
+                || url.getRawFragment() != null) {
+            throw new MalformedException("url", "a node's URL is like http://127.0.0.1:8420");
+        }
+        String text = url.toString();
+        return URI.create(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
+    }
+}

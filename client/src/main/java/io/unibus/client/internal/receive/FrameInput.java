@@ -1,0 +1,51 @@
+package io.unibus.client.internal.receive;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.bus.BusMessage;
+import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.codec.RoomCodec;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.state.RoomMemory;
+import io.unibus.protocol.RoomId;
+import java.util.function.Consumer;
+
+/** The receiving side of a lane, with or without history. Thread-safe: its work happens in the tasks of its inbox. */
+public interface FrameInput {
+    /** The parts that either kind works with. */
+    record Parts(
+            RoomId room,
+            RoomCodec codec,
+            LaneInbox inbox,
+            MessageDispatcher dispatcher,
+            LaneReports reports,
+            RoomMemory memory,
+            ClientRuntime runtime) {}
+
+    /** Handles a frame that the bus has delivered. Never blocks. */
+    void arrived(BusMessage message);
+
+    /** Handles the loss of the link, before any frame of the next one arrives. */
+    default void disconnected() {}
+
+    /** Looks for frames that the bus has not delivered. Never blocks. */
+    default void checkEnd() {}
+
+    /**
+     * Calls a handler with messages, beginning at a position. Returns the action that ends this.
+     *
+     * @throws ProblemException {@code room-without-history}
+     */
+    Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler);
+
+    /**
+     * Returns the messages between a position and now.
+     *
+     * @throws ProblemException {@code room-without-history}
+     * @throws UnreachableException when no node answers
+     */
+    HistoryScan read(ReadStart start);
+
+    /** Stores what is not stored yet, and frees the saved positions. Call it from a task, or when no task runs any more. */
+    void finish();
+}

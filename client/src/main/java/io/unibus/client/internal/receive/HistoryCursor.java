@@ -1,0 +1,223 @@
+package io.unibus.client.internal.receive;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.MessageLoss;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.codec.FramePlace;
+import io.unibus.client.internal.codec.HistoryDecoder;
+import io.unibus.client.internal.codec.RoomCodec;
+import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.state.MessagePosition;
+import io.unibus.client.internal.state.RoomMarks;
+import io.unibus.protocol.frame.FrameRefusedException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * A position in a history, and the verdicts on the frames after it. Every reader of a history is one, whether it follows the
+ * end or reads the past, so all get the same messages. It moves only over a frame whose verdict is final, and over frames
+ * that are gone, which it reports. A method that throws may be called again. Not thread-safe; the creator closes it.
+ */
+final class HistoryCursor implements AutoCloseable {
+    /** The parts that all cursors of a lane share. */
+    record Context(HistoryPages pages, RoomCodec codec, LaneReports reports, LongSupplier nanoTime) {}
+
+    /**
+     * The result of {@link #verify}.
+     *
+     * @param last the last position of the history
+     */
+    record Verification(long last, boolean wentBack) {}
+
+    private final Context context;
+    private final HistoryDecoder decoder;
+    private final long begunAfter;
+    private final ArrayDeque<StoredFrame> page = new ArrayDeque<>();
+    private long position;
+
+    /** The position up to which a reader has handled everything before. Nothing is reported of those frames again. */
+    private long handled;
+
+    private Optional<FrameAnchor> anchor;
+    private long pageThrough;
+    private long pageFetchedAt;
+    private int lateAnswers;
+
+    /** Whether the decoder knows all frames before the position. */
+    private boolean isComplete;
+
+    /** Reads those frames, once a verdict depends on them. */
+    private Optional<HistoryCursor> earlier = Optional.empty();
+
+    /** @param handled at least the position */
+    HistoryCursor(Context context, HistoryDecoder decoder, long position, long handled, Optional<FrameAnchor> anchor) {
+        this.context = context;
+        this.decoder = decoder;
+        this.begunAfter = position;
+        this.position = position;
+        this.handled = handled;
+        this.anchor = anchor;
+        this.isComplete = position == 0;
+    }
+
+    /**
+     * Opens a cursor for the messages after a position. Marks may be older than it. The cursor then begins at the marks, so
+     * that it refuses replays of the frames between the two; the caller skips their messages.
+     */
+    static HistoryCursor after(
+            Context context, MessagePosition after, Optional<RoomMarks> marks, Optional<FrameAnchor> anchor) {
+        long handled = after.isEnd() ? after.position() : Math.max(0, after.position() - 1);
+        Optional<RoomMarks> before = marks.filter(stored -> stored.position() <= handled);
+        return new HistoryCursor(
+                context,
+                context.codec().reading(before.map(RoomMarks::replays)),
+                before.map(RoomMarks::position).orElse(handled),
+                handled,
+                anchor.filter(known -> known.position() <= after.position()));
+    }
+
+    long position() {
+        return position;
+    }
+
+    Optional<FrameAnchor> anchor() {
+        return anchor;
+    }
+
+    /**
+     * Checks that the history still has what this reader has passed. If not, reports that, and goes back to the first frame
+     * that was stored since.
+     *
+     * @param missesNothing whether to go back to the beginning, and not to the end, when it is unknown which frame that is
+     * @throws UnreachableException also while the node may only be late
+     */
+    Verification verify(boolean missesNothing) {
+        long reached = Math.max(position, handled);
+        long probed = anchor.map(FrameAnchor::position).orElse(reached);
+        HistoryPage probe = context.pages().at(probed);
+        Optional<FrameAnchor> found = probe.frames().stream()
+                .filter(frame -> frame.position() == probed)
+                .findFirst()
+                .map(FrameAnchor::of);
+        boolean differs = anchor.isPresent()
+                && found.filter(there -> there.checksum() != anchor.get().checksum())
+                        .isPresent();
+        if (!differs && probe.last() >= reached) {
+            lateAnswers = 0;
+            anchor = anchor.or(() -> found);
+            return new Verification(probe.last(), false);
+        }
+        if (!differs && lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
+            throw new UnreachableException("the node does not know position " + reached + " of the history yet");
+        }
+        long common = anchor.map(
+                        known -> context.pages().before(known.storedAt().plusMillis(1)))
+                .orElse(probe.last());
+        common = Math.min(common, differs ? probed - 1 : reached - 1);
+        position = anchor.isEmpty() && missesNothing ? probe.beginning() : common;
+        handled = position;
+        anchor = Optional.empty();
+        page.clear();
+        pageThrough = 0;
+        lateAnswers = 0;
+        context.reports().lost(MessageLoss.Cause.ROLLED_BACK, reached - common);
+        return new Verification(probe.last(), true);
+    }
+
+    /**
+     * Returns the messages of the next frame up to a position; none if it is refused. Returns empty when there is no
+     * further frame: at that position, or before it if the node knows no more.
+     *
+     * @throws ClientException when a node cannot be asked now
+     */
+    Optional<List<DecodedMessage>> next(long until) {
+        return peek(until).map(frame -> take(frame, FramePlace.of(frame, true, pageFetchedAt)));
+    }
+
+    private Optional<StoredFrame> peek(long until) {
+        boolean hasMore = true;
+        while (position < until) {
+            while (!page.isEmpty() && page.element().position() <= position) {
+                page.remove();
+            }
+            // Positions that a page leaves out are not for this member.
+            long withheld = page.isEmpty() ? pageThrough : page.element().position() - 1;
+            position = Math.max(position, Math.min(withheld, until));
+            if (position < until && !page.isEmpty()) {
+                return Optional.of(page.element());
+            }
+            if (position < until && !hasMore) {
+                break;
+            }
+            hasMore = position < until && fetchPage(until);
+        }
+        return Optional.empty();
+    }
+
+    /** Fetches the next page, and returns whether the history continues after it. */
+    private boolean fetchPage(long until) {
+        HistoryPage fetched = context.pages().after(position);
+        isComplete |= fetched.first() > begunAfter;
+        long expired = fetched.beginning() - Math.max(position, handled);
+        if (expired > 0) {
+            context.reports().lost(MessageLoss.Cause.EXPIRED, expired);
+            handled = fetched.beginning();
+        }
+        page.addAll(fetched.frames());
+        pageThrough = Math.min(fetched.through(), fetched.last());
+        pageFetchedAt = context.nanoTime().getAsLong();
+        return fetched.hasMore();
+    }
+
+    /**
+     * Decides about the frame at the next position, and returns its messages; none if it is refused.
+     *
+     * @throws ClientException when that cannot be decided now; the cursor has not moved then
+     */
+    List<DecodedMessage> take(StoredFrame frame, FramePlace place) {
+        if (!isComplete && decoder.dependsOnEarlier(frame)) {
+            readEarlier();
+        }
+        List<DecodedMessage> messages = List.of();
+        try {
+            messages = decoder.decode(frame, place);
+        } catch (FrameRefusedException e) {
+            if (frame.position() > handled) {
+                context.reports().refused(e.reason(), frame.bytes(), String.valueOf(e.getMessage()));
+            }
+        }
+        position = frame.position();
+        anchor = Optional.of(FrameAnchor.of(frame));
+        return messages;
+    }
+
+    private void readEarlier() {
+        HistoryCursor all = earlier.orElseGet(
+                () -> new HistoryCursor(context, context.codec().checking(), 0, Long.MAX_VALUE, Optional.empty()));
+        earlier = Optional.of(all);
+        while (all.next(position).isPresent()) {
+            // Only the verdicts count.
+        }
+        learnFrom(all);
+        all.close();
+        earlier = Optional.empty();
+    }
+
+    /** Adds what another cursor at the same position knows of the frames before it. */
+    void learnFrom(HistoryCursor other) {
+        decoder.learnFrom(other.decoder, other.isComplete && !isComplete);
+        isComplete |= other.isComplete;
+        anchor = anchor.or(() -> other.anchor.filter(known -> known.position() <= position));
+    }
+
+    @Override
+    public void close() {
+        earlier.ifPresent(HistoryCursor::close);
+        decoder.close();
+    }
+}

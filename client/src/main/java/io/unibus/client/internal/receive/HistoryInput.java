@@ -1,0 +1,307 @@
+package io.unibus.client.internal.receive;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.bus.BusMessage;
+import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.codec.FramePlace;
+import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.state.MessagePosition;
+import io.unibus.client.internal.state.PositionStore;
+import io.unibus.client.internal.state.RoomMarks;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Receives in a room with history. One {@link HistoryCursor} follows the end for all subscribers: it takes the frames that the
+ * bus delivers, and reads from the history those that it has missed. A new subscriber first reads up to it with a cursor of
+ * its own. Private methods run in the tasks of the inbox, which are repeated while no node answers.
+ */
+public final class HistoryInput implements FrameInput {
+    /** The time after which the end of the history is asked for again, when a node did not answer or was late. */
+    private static final Duration CHECK_DELAY = Duration.ofMillis(500);
+
+    private final Parts parts;
+    private final HistoryCursor.Context context;
+    private final MarkKeeper marks;
+    private final Set<MessageSubscriber> unreleased = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+
+    /** The cursor at the end; empty until a frame or a subscriber says where that is. */
+    private Optional<HistoryCursor> end = Optional.empty();
+
+    /** Whether a link was lost since the end was verified, so that the history may be another. */
+    private boolean isInDoubt;
+
+    /** Whether a frame was decoded and not all of its messages were handled. Its marks must not be stored then. */
+    private boolean isWithinFrame;
+
+    public HistoryInput(Parts parts, HistoryPages pages) {
+        this.parts = parts;
+        this.context = new HistoryCursor.Context(pages, parts.codec(), parts.reports(), parts.runtime()::nanoTime);
+        this.marks = new MarkKeeper(parts.room(), parts.memory(), parts.inbox(), parts.runtime());
+    }
+
+    @Override
+    public void arrived(BusMessage message) {
+        StoredFrame frame = new StoredFrame(
+                message.position(),
+                message.storedAt().orElseGet(parts.runtime()::instant),
+                message.id(),
+                message.bytes());
+        FramePlace place = FramePlace.of(frame, false, parts.runtime().nanoTime());
+        parts.inbox()
+                .addFrame(
+                        message.bytes().length + message.id().length(),
+                        ClientFailures.despiteRefusals(() -> receive(frame, place)),
+                        dropped -> checkEnd());
+    }
+
+    private void receive(StoredFrame frame, FramePlace place) {
+        HistoryCursor cursor = verifiedEnd(frame.position() - 1);
+        readUntil(cursor, frame.position() - 1);
+        if (parts.dispatcher().isStopped()) {
+            return;
+        }
+        if (frame.position() == cursor.position() + 1) {
+            deliver(cursor, cursor.take(frame, place));
+        } else if (frame.position() > cursor.position()) {
+            checkEndLater();
+        }
+    }
+
+    /** Returns the cursor at the end, which begins at this position if there is none. */
+    private HistoryCursor verifiedEnd(long position) {
+        if (end.isEmpty()) {
+            end = Optional.of(
+                    new HistoryCursor(context, parts.codec().followingEnd(), position, position, Optional.empty()));
+            isInDoubt = false;
+        }
+        if (isInDoubt) {
+            long unused = verify(end.get());
+        }
+        return end.get();
+    }
+
+    /** Returns the last position of the history. */
+    private long verify(HistoryCursor cursor) {
+        HistoryCursor.Verification found = cursor.verify(true);
+        isInDoubt = false;
+        if (found.wentBack()) {
+            parts.dispatcher().subscribers().forEach(subscriber -> subscriber.rewindTo(cursor.position()));
+        }
+        return found.last();
+    }
+
+    private void readUntil(HistoryCursor cursor, long until) {
+        while (cursor.position() < until && !parts.dispatcher().isStopped()) {
+            Optional<List<DecodedMessage>> frame = cursor.next(until);
+            deliver(cursor, frame.orElse(List.of()));
+            if (frame.isEmpty()) {
+                return;
+            }
+        }
+    }
+
+    private void deliver(HistoryCursor cursor, List<DecodedMessage> messages) {
+        List<MessageSubscriber> subscribers = parts.dispatcher().subscribers();
+        isWithinFrame = true;
+        if (parts.dispatcher().deliver(messages, subscribers)) {
+            subscribers.forEach(subscriber -> subscriber.advanceTo(MessagePosition.endOf(cursor.position())));
+            isWithinFrame = false;
+            marks.saveSoon(this::save);
+        }
+    }
+
+    private void save() {
+        end.filter(cursor -> !isWithinFrame).ifPresent(cursor -> {
+            parts.codec().marks().ifPresent(replays -> marks.store(new RoomMarks(cursor.position(), replays)));
+            parts.dispatcher().subscribers().forEach(this::saveContext);
+        });
+    }
+
+    private void saveContext(MessageSubscriber subscriber) {
+        end.filter(cursor -> !isWithinFrame)
+                .ifPresent(cursor ->
+                        subscriber.saveContext(cursor.position(), parts.codec().marks(), cursor.anchor()));
+    }
+
+    @Override
+    public void disconnected() {
+        parts.inbox().add(() -> isInDoubt = true);
+    }
+
+    @Override
+    public void checkEnd() {
+        parts.inbox().add(this::readToEnd);
+    }
+
+    /** Reads what the bus has not delivered. If no node answers, the frames that it does deliver need not wait for one. */
+    private void readToEnd() {
+        try {
+            end.filter(cursor -> !parts.dispatcher().subscribers().isEmpty())
+                    .ifPresent(cursor -> readUntil(cursor, verify(cursor)));
+        } catch (UnreachableException | ProblemException e) {
+            ClientLog.debug("cannot read the history of room {0} yet: {1}", parts.room(), e.getMessage());
+            checkEndLater();
+        }
+    }
+
+    private void checkEndLater() {
+        if (isCheckScheduled.compareAndSet(false, true)) {
+            parts.runtime().schedule(CHECK_DELAY, () -> {
+                isCheckScheduled.set(false);
+                checkEnd();
+            });
+        }
+    }
+
+    @Override
+    public Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler) {
+        Optional<PositionStore> saved = openSaved(start);
+        MessageSubscriber subscriber = new MessageSubscriber(handler, start.maxAge(), saved, parts.runtime());
+        try {
+            CatchUp catchUp = new CatchUp(subscriber, new ReaderOrigin(context, start, saved, parts));
+            unreleased.add(subscriber);
+            parts.inbox().add(ClientFailures.despiteRefusals(catchUp::run));
+        } catch (RuntimeException e) {
+            subscriber.release();
+            throw e;
+        }
+        return () -> {
+            if (subscriber.close()) {
+                parts.inbox().addCleanup(() -> release(subscriber));
+            }
+        };
+    }
+
+    private Optional<PositionStore> openSaved(ReadStart start) {
+        return start.savedAs().map(name -> parts.memory().positions(parts.room(), name));
+    }
+
+    private void release(MessageSubscriber subscriber) {
+        if (parts.dispatcher().subscribers().remove(subscriber)) {
+            saveContext(subscriber);
+        }
+        if (unreleased.remove(subscriber)) {
+            subscriber.release();
+        }
+    }
+
+    /** Brings a new subscriber from where it begins to the cursor at the end. */
+    private final class CatchUp {
+        private final MessageSubscriber subscriber;
+        private final ReaderOrigin origin;
+        private Optional<HistoryCursor> own = Optional.empty();
+        private OptionalLong last = OptionalLong.empty();
+
+        /** Fixes where the subscriber begins, if a node answers, so that all messages after this call count. */
+        CatchUp(MessageSubscriber subscriber, ReaderOrigin origin) {
+            this.subscriber = subscriber;
+            this.origin = origin;
+            try {
+                origin.fix();
+                origin.saveIfFirst();
+            } catch (UnreachableException e) {
+                ClientLog.debug("cannot read the history of room {0} yet: {1}", parts.room(), e.getMessage());
+            }
+        }
+
+        void run() {
+            if (!isOver()) {
+                HistoryCursor cursor = verifiedStart();
+                HistoryCursor shared =
+                        verifiedEnd(Math.max(cursor.position(), Math.min(origin.last(), last.getAsLong())));
+                readUntil(shared, cursor.position());
+                readPast(cursor, shared.position());
+                if (!isOver()) {
+                    join(cursor, shared);
+                }
+            }
+            own.ifPresent(HistoryCursor::close);
+        }
+
+        private boolean isOver() {
+            return subscriber.isClosed() || parts.dispatcher().isStopped();
+        }
+
+        private HistoryCursor verifiedStart() {
+            if (own.isEmpty()) {
+                end.ifPresent(shared -> origin.nowIs(shared.position()));
+                origin.fix();
+                own = Optional.of(origin.openCursor());
+                subscriber.moveTo(origin.after());
+            }
+            if (last.isEmpty()) {
+                HistoryCursor.Verification found = own.get().verify(origin.wasSaved());
+                if (found.wentBack()) {
+                    subscriber.rewindTo(own.get().position());
+                }
+                last = OptionalLong.of(found.last());
+            }
+            return own.get();
+        }
+
+        private void readPast(HistoryCursor cursor, long until) {
+            for (boolean hasMore = true; hasMore && !isOver(); ) {
+                Optional<List<DecodedMessage>> frame = cursor.next(until);
+                hasMore = frame.isPresent();
+                if (parts.dispatcher().deliver(frame.orElse(List.of()), List.of(subscriber))) {
+                    subscriber.advanceTo(MessagePosition.endOf(cursor.position()));
+                }
+            }
+        }
+
+        private void join(HistoryCursor cursor, HistoryCursor shared) {
+            long known = last.getAsLong();
+            if (cursor.position() != shared.position()) {
+                isInDoubt = true;
+                last = OptionalLong.empty();
+                throw new UnreachableException("the node does not know the end of the history yet");
+            }
+            shared.learnFrom(cursor);
+            parts.dispatcher().subscribers().add(subscriber);
+            saveContext(subscriber);
+            // After the frames that the bus has brought meanwhile.
+            parts.inbox().add(ClientFailures.despiteRefusals(() -> readUntil(verifiedEnd(known), known)));
+        }
+    }
+
+    @Override
+    public HistoryScan read(ReadStart start) {
+        Optional<PositionStore> saved = openSaved(start);
+        try {
+            ReaderOrigin origin = new ReaderOrigin(context, start, saved, parts);
+            origin.fix();
+            return new HistoryScan(
+                    origin.openCursor(),
+                    origin.after(),
+                    origin.wasSaved(),
+                    origin.last(),
+                    start.maxAge().map(parts.runtime().instant()::minus),
+                    parts.runtime(),
+                    parts.dispatcher()::isStopped);
+        } finally {
+            saved.ifPresent(PositionStore::close);
+        }
+    }
+
+    @Override
+    public void finish() {
+        if (marks.isDue()) {
+            save();
+        }
+        unreleased.forEach(MessageSubscriber::release);
+        unreleased.clear();
+        end.ifPresent(HistoryCursor::close);
+    }
+}

@@ -1,0 +1,51 @@
+package io.unibus.client.internal.receive;
+
+import io.unibus.client.ClientListener;
+import io.unibus.client.MessageLoss;
+import io.unibus.client.RefusedFrame;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.protocol.frame.FrameRefusedException;
+import io.unibus.protocol.frame.SealedFrame;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tells the listener what a lane refuses and loses, and counts the refusals. Thread-safe. */
+public final class LaneReports {
+    private final RoomId room;
+    private final ClientListener listener;
+    private final Map<FrameRefusal, Long> refusals = new ConcurrentHashMap<>();
+
+    public LaneReports(RoomId room, ClientListener listener) {
+        this.room = room;
+        this.listener = listener;
+    }
+
+    public void refused(FrameRefusal reason, byte[] frame, String detail) {
+        refusals.merge(reason, 1L, Long::sum);
+        listener.onRefused(new RefusedFrame(room, reason, claimedSender(frame), detail));
+    }
+
+    public void lost(MessageLoss.Cause cause, long frames) {
+        listener.onLoss(new MessageLoss(room, cause, frames));
+    }
+
+    void handlerFailed(Throwable failure) {
+        listener.onHandlerFailed(room, failure);
+    }
+
+    /** Returns how many frames were refused so far, by reason. */
+    public Map<FrameRefusal, Long> refusals() {
+        return Map.copyOf(refusals);
+    }
+
+    private static Optional<Endpoint> claimedSender(byte[] bytes) {
+        try {
+            return Optional.of(SealedFrame.parse(bytes).header().sender());
+        } catch (FrameRefusedException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.unibus.client.internal.receive;
+
+import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.state.MessagePosition;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Passes the messages of one lane to its handlers, one after another. Thread-safe. */
+public final class MessageDispatcher {
+    private final LaneReports reports;
+    private final List<MessageSubscriber> subscribers = new CopyOnWriteArrayList<>();
+    private final AtomicInteger running = new AtomicInteger();
+    private final AtomicBoolean stopped = new AtomicBoolean();
+
+    public MessageDispatcher(LaneReports reports) {
+        this.reports = reports;
+    }
+
+    /** Returns the subscribers that get live messages. */
+    public List<MessageSubscriber> subscribers() {
+        return subscribers;
+    }
+
+    /** Calls no further handler; those that are running finish. */
+    public void stop() {
+        stopped.set(true);
+    }
+
+    boolean isStopped() {
+        return stopped.get();
+    }
+
+    /** Returns whether a handler is running. */
+    public boolean isHandling() {
+        return running.get() > 0;
+    }
+
+    /**
+     * Passes the messages of a frame to some subscribers, and moves their positions. A message whose handler throws counts as
+     * handled, unless the dispatcher was stopped meanwhile, which may be the reason.
+     *
+     * @return whether all count as handled
+     */
+    boolean deliver(List<DecodedMessage> messages, List<MessageSubscriber> receivers) {
+        for (DecodedMessage message : messages) {
+            MessagePosition position = message.index() == messages.size() - 1
+                    ? MessagePosition.endOf(message.position().position())
+                    : message.position();
+            for (MessageSubscriber subscriber : receivers) {
+                if (!handle(subscriber, message)) {
+                    return false;
+                }
+                subscriber.advanceTo(position);
+            }
+        }
+        return true;
+    }
+
+    private boolean handle(MessageSubscriber subscriber, DecodedMessage message) {
+        running.incrementAndGet();
+        try {
+            return !isStopped() && (!subscriber.wants(message) || call(() -> subscriber.call(message)) || !isStopped());
+        } finally {
+            running.decrementAndGet();
+        }
+    }
+
+    /** Runs a handler, reports what it throws, and returns whether it has thrown nothing. */
+    public boolean call(Runnable handler) {
+        Optional<Throwable> failure = ClientFailures.thrownBy(handler);
+        boolean unused = Thread.interrupted(); // an interrupt of this handler does not concern the next message
+        failure.ifPresent(reports::handlerFailed);
+        return failure.isEmpty();
+    }
+}

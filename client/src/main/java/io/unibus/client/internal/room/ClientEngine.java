@@ -1,0 +1,203 @@
+package io.unibus.client.internal.room;
+
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.ClientException;
+import io.unibus.client.ClientListener;
+import io.unibus.client.OverflowPolicy;
+import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.bus.BusMessage;
+import io.unibus.client.internal.bus.BusSession;
+import io.unibus.client.internal.bus.GrantedSubject;
+import io.unibus.client.internal.bus.NodeFinder;
+import io.unibus.client.internal.chain.EpochKeySource;
+import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.http.ControlPlane;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.send.FrameSender;
+import io.unibus.client.internal.send.SentIds;
+import io.unibus.client.internal.state.RoomMemory;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Endpoint;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Connects the parts of one client, starts them, and ends them in order. Thread-safe. */
+public final class ClientEngine {
+    /** The time for which running handlers and unsent messages are waited for. */
+    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
+
+    /** The time for the last task of each room, and again for the end of the threads. */
+    private static final Duration END_LIMIT = Duration.ofSeconds(1);
+
+    /**
+     * Everything that a client is built with.
+     *
+     * @param opensAll false to open only the rooms that the program names
+     * @param release frees the state directory
+     */
+    public record Setup(
+            EncryptedRoomCodec.FrameSigner signer,
+            EpochKeySource keys,
+            RoomChains chains,
+            ControlPlane control,
+            BusLink.Connector connector,
+            ClientRuntime runtime,
+            RoomMemory memory,
+            ClientListener listener,
+            long outboxBytes,
+            OverflowPolicy overflow,
+            boolean opensAll,
+            Runnable release) {}
+
+    private final Setup setup;
+    private final ClientRuntime runtime;
+    private final BusSession session;
+    private final FrameSender sender;
+    private final RoomDirectory directory;
+    private final RoomPatrol patrol;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+    public ClientEngine(Setup setup) {
+        Endpoint self = setup.signer().endpoint();
+        NodeFinder nodes = new NodeFinder(self, setup.control());
+        this.setup = setup;
+        this.runtime = setup.runtime();
+        this.session = new BusSession(setup.connector(), nodes, runtime, setup.listener(), this::failed);
+        this.sender = new FrameSender(runtime, this::failed);
+        ClientParts parts = new ClientParts(
+                runtime,
+                setup.control(),
+                session,
+                sender,
+                new SentIds(setup.signer().random()),
+                setup.memory(),
+                setup.listener(),
+                setup.outboxBytes(),
+                setup.overflow(),
+                this::failed);
+        this.directory = new RoomDirectory(
+                self, new RoomOpener(setup.signer(), setup.chains(), setup.keys(), parts), parts, setup.opensAll());
+        this.patrol = new RoomPatrol(nodes, directory, parts);
+    }
+
+    /** Connects, and opens the joined rooms. Closes the client if that fails. */
+    public void start() {
+        try {
+            session.open(new HintSubject(BusSubjects.hints(setup.signer().endpoint())));
+            directory.start();
+            patrol.start();
+        } catch (RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** The subject on which nodes tell that the rooms of this identity have changed. */
+    private final class HintSubject implements GrantedSubject {
+        private final String subject;
+        private boolean wasDisconnected;
+
+        HintSubject(String subject) {
+            this.subject = subject;
+        }
+
+        @Override
+        public String subject() {
+            return subject;
+        }
+
+        @Override
+        public void arrived(BusMessage hint) {
+            directory.requestUpdate();
+        }
+
+        @Override
+        public void disconnected() {
+            wasDisconnected = true;
+        }
+
+        /** {@inheritDoc} Hints may have been missed on the way to it. */
+        @Override
+        public void granted(BusLink link) {
+            if (wasDisconnected) {
+                directory.requestUpdate();
+            }
+        }
+    }
+
+    public RoomDirectory directory() {
+        return directory;
+    }
+
+    /** Returns the event of the client's end, which fails if a fault has ended it. Completing it only wakes those who wait. */
+    public CompletableFuture<Boolean> ended() {
+        return ended;
+    }
+
+    private void failed(Throwable failure) {
+        if (ended.completeExceptionally(failure)) {
+            if (!(failure instanceof ClientException)) {
+                ClientLog.warn("the client ends after a fault", failure);
+            }
+            runtime.runApart(this::close);
+        }
+    }
+
+    /** Ends the client, or waits for the thread that does. */
+    public void close() {
+        if (!closing.compareAndSet(false, true)) {
+            waitQuietly(closed::isDone, DRAIN_LIMIT.plus(END_LIMIT.multipliedBy(2)));
+            return;
+        }
+        boolean interrupted = Thread.interrupted(); // an interrupt must not keep the client from closing everything
+        try {
+            List<JoinedRoom> rooms = directory.stop();
+            Deque<JoinedRoom> busy = new ArrayDeque<>(rooms);
+            waitQuietly(() -> ended.isCompletedExceptionally() || areAll(busy, RoomLane::isQuiet), DRAIN_LIMIT);
+            interrupted |= Thread.interrupted();
+            session.close();
+            rooms.forEach(room -> room.close(new ClientClosedException("the client was closed")));
+            sender.close();
+            Deque<JoinedRoom> unfinished = new ArrayDeque<>(rooms);
+            waitQuietly(() -> areAll(unfinished, lane -> !lane.inbox().isRunning()), END_LIMIT);
+            interrupted |= Thread.interrupted();
+            runtime.shutDown(END_LIMIT);
+            interrupted |= Thread.interrupted();
+            rooms.forEach(JoinedRoom::finishIfIdle);
+        } finally {
+            setup.release().run();
+            closed.complete(true);
+            ended.complete(true);
+            runtime.signal();
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Removes the rooms at the front for which a test holds, and returns whether none is left. */
+    private static boolean areAll(Deque<JoinedRoom> rooms, Predicate<RoomLane> test) {
+        while (!rooms.isEmpty() && test.test(rooms.element().messages())) {
+            rooms.remove();
+        }
+        return rooms.isEmpty();
+    }
+
+    private void waitQuietly(BooleanSupplier condition, Duration limit) {
+        try {
+            boolean unused = runtime.await(condition, limit);
+        } catch (ClientClosedException e) {
+            ClientLog.debug("the wait for the end of the client was interrupted");
+        }
+    }
+}

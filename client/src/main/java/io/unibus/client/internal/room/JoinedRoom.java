@@ -1,0 +1,209 @@
+package io.unibus.client.internal.room;
+
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.ClientException;
+import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.RoomRef;
+import io.unibus.client.UnexpectedAnswerException;
+import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.chain.ChainUpdater;
+import io.unibus.client.internal.chain.RoomEpochs;
+import io.unibus.client.internal.codec.HeadSightings;
+import io.unibus.client.internal.codec.RoomCodec;
+import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Epoch;
+import io.unibus.protocol.chain.ChainState;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A room that this client takes part in: its chain, its keys and its lanes. Thread-safe; closed by {@link RoomDirectory}. */
+public final class JoinedRoom {
+    private static final Duration GRANT_LIMIT = Duration.ofSeconds(5);
+    private static final Duration REMOVAL_CONFIRMATION_LIMIT = Duration.ofSeconds(2);
+    private static final Duration RECENT_ACTIVITY = Duration.ofSeconds(10);
+
+    private final RoomRef room;
+    private final Optional<RoomEpochs> epochs;
+    private final HeadSightings sightings;
+    private final ClientParts client;
+    private final ChainUpdater chain;
+    private final RoomLane messages;
+    private final AtomicReference<@Nullable ClientException> closed = new AtomicReference<>();
+    private final AtomicBoolean finished = new AtomicBoolean();
+
+    /**
+     * @param epochs empty in a room without encryption; closed with this room
+     * @param linkAtFetch the link that there was before the chain was fetched
+     */
+    public JoinedRoom(
+            RoomRef room,
+            Optional<RoomEpochs> epochs,
+            HeadSightings sightings,
+            RoomCodec codec,
+            Optional<BusLink> linkAtFetch,
+            ClientParts client) {
+        this.room = room;
+        this.epochs = epochs;
+        this.sightings = sightings;
+        this.client = client;
+        this.chain = new ChainUpdater(epochs, client.runtime(), this::fetched, this::failed);
+        RoomLane.Subjects subjects = new RoomLane.Subjects(
+                BusSubjects.heard(room.roomId(), room.subject(), room.policy()),
+                BusSubjects.published(room.roomId(), room.subject(), room.policy()),
+                room.policy().history().isPresent());
+        this.messages = new RoomLane(room.roomId(), subjects, codec, chain, linkAtFetch, client, this::failed);
+    }
+
+    public RoomRef ref() {
+        return room;
+    }
+
+    /** Returns the lane of the program's messages. */
+    public RoomLane messages() {
+        return messages;
+    }
+
+    /** Subscribes to the room on the bus. */
+    void listen() {
+        client.session().subscribe(messages);
+        if (isClosed()) {
+            client.session().unsubscribe(messages);
+        }
+    }
+
+    /** Waits until the bus has granted the room, for some seconds at most. */
+    public void awaitGrant() {
+        boolean unused = client.runtime().await(() -> messages.isGranted() || isClosed(), GRANT_LIMIT);
+    }
+
+    /** Calls a handler of the program between two messages. */
+    void runHandler(Runnable handler) {
+        messages.inbox().add(() -> messages.dispatcher().call(handler));
+    }
+
+    /** Handles the epoch that a node lists for this room. If it is news, nothing is sealed until the chain is fetched. */
+    void listedWith(Epoch epoch) {
+        if (epochs.filter(known -> !known.sealingState().epoch().equals(epoch)).isPresent()) {
+            mayHaveNewKey();
+        }
+    }
+
+    /** Stops sealing until the chain is fetched. Frames that arrive from now on are judged by what is fetched. */
+    private void mayHaveNewKey() {
+        chain.doubt();
+        CompletableFuture<Long> fetch = chain.refresh();
+        messages.inbox().addAfter(fetch, () -> advanceTo(fetch.join()));
+    }
+
+    /** Has the chain fetched, which may have new members. */
+    public void refresh() {
+        var unused = chain.refresh();
+    }
+
+    /**
+     * Makes a change that replaces the key, fetches the new key, and applies the change at once to all frames.
+     *
+     * @throws OutcomeUnknownException when no node answers; nothing is sealed then until one does
+     */
+    public void changeKey(Runnable change) {
+        try {
+            change.run();
+        } catch (OutcomeUnknownException e) {
+            mayHaveNewKey();
+            throw e;
+        }
+        chain.doubt();
+        try {
+            advanceTo(chain.confirm());
+        } catch (ClientException e) {
+            mayHaveNewKey();
+            if (!ClientFailures.isTransient(e)) {
+                throw e;
+            }
+            throw new OutcomeUnknownException(
+                    "room " + room.roomId()
+                            + " was rekeyed, but this client cannot fetch the new key now, and sends nothing until it"
+                            + " can: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** Waits until the members that sent something lately have shown that they know the latest link, and returns the others. */
+    public Set<Endpoint> awaitConfirmations(Endpoint self) {
+        if (epochs.isEmpty()) {
+            return Set.of();
+        }
+        ChainState state = epochs.get().sealingState();
+        Set<Endpoint> others = new TreeSet<>(state.members().keySet());
+        others.remove(self);
+        Supplier<Set<Endpoint>> outdated = () -> sightings.outdated(
+                others, state.head().number(), RECENT_ACTIVITY, client.runtime().nanoTime());
+        boolean unused = client.runtime().await(() -> outdated.get().isEmpty(), REMOVAL_CONFIRMATION_LIMIT);
+        return outdated.get();
+    }
+
+    private void fetched(long link) {
+        messages.wake();
+        messages.inbox().add(() -> advanceTo(link));
+    }
+
+    private void advanceTo(long link) {
+        epochs.ifPresent(known -> known.advanceTo(link));
+    }
+
+    private void failed(Throwable failure) {
+        if (failure instanceof Error) {
+            client.onFatal().accept(failure);
+        } else if (failure instanceof ClientException e) {
+            close(e);
+        } else {
+            close(new UnexpectedAnswerException(
+                    "room " + room.roomId() + " was closed after a fault: " + failure, failure));
+        }
+    }
+
+    public boolean isClosed() {
+        return closed.get() != null;
+    }
+
+    /** Returns why the room is no longer used. */
+    Optional<ClientException> closeReason() {
+        return Optional.ofNullable(closed.get());
+    }
+
+    /** Ends the room, and tells the listener unless the reason is a {@link ClientClosedException}. */
+    public void close(ClientException reason) {
+        if (closed.compareAndSet(null, reason)) {
+            messages.close(reason);
+            messages.inbox().addCleanup(this::finish);
+            client.runtime().signal();
+            if (!(reason instanceof ClientClosedException)) {
+                client.listener().onRoomBroken(room.roomId(), reason);
+            }
+        }
+    }
+
+    /** Finishes a closed room whose tasks will never run, since the client's threads have ended. */
+    void finishIfIdle() {
+        if (!messages.inbox().isRunning()) {
+            finish();
+        }
+    }
+
+    /** Wipes the keys, which no task may be using: without its key, a frame would be refused and its position passed. */
+    private void finish() {
+        if (finished.compareAndSet(false, true)) {
+            messages.finish();
+            epochs.ifPresent(RoomEpochs::close);
+        }
+    }
+}

@@ -1,0 +1,299 @@
+package io.unibus.client.internal.room;
+
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.ClientException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.RoomForkedException;
+import io.unibus.client.RoomInvitation;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.RoomId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps a client's rooms in step with those that the node lists: joins new ones, several at once, and ends those that are
+ * gone. Accepts invitations automatically if their signer is one of the accepted inviters. It asks about a room only when
+ * the list shows a change. Thread-safe.
+ */
+public final class RoomDirectory {
+    /** The time for which a caller waits for rooms that other threads open, each with requests that have their own limit. */
+    private static final Duration OPENING_LIMIT = Duration.ofMinutes(2);
+
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+    private final Endpoint self;
+    private final RoomOpener opener;
+    private final ClientParts client;
+    private final boolean opensAll;
+    private final RoomTable table = new RoomTable();
+    private final Set<Endpoint> inviters = new CopyOnWriteArraySet<>();
+    private final SerialTask updating;
+    private final AtomicInteger examinations = new AtomicInteger();
+
+    /** The rooms that were listed while a thread had claimed them, which may have missed that change. */
+    private final Set<RoomId> listedMeanwhile = ConcurrentHashMap.newKeySet();
+
+    /** @param opensAll false to open only the rooms that are named with {@link #join} */
+    public RoomDirectory(Endpoint self, RoomOpener opener, ClientParts client, boolean opensAll) {
+        this.self = self;
+        this.opener = opener;
+        this.client = client;
+        this.opensAll = opensAll;
+        this.updating =
+                new SerialTask(client.runtime(), ClientRuntime.Work.REQUESTS, this::tryUpdate, client.onFatal());
+    }
+
+    /** Opens the rooms that were joined before, and waits for them. */
+    public void start() {
+        if (opensAll) {
+            update();
+            boolean unused = client.runtime().await(() -> examinations.get() == 0, OPENING_LIMIT);
+        }
+    }
+
+    /** Schedules a comparison with the node's list. Never blocks. */
+    void requestUpdate() {
+        updating.request();
+    }
+
+    public void acceptInvitationsFrom(List<Endpoint> endpoints) {
+        inviters.addAll(endpoints);
+        requestUpdate();
+    }
+
+    /** Calls a handler once for each room, present and future. */
+    public void onRoom(Consumer<JoinedRoom> handler) {
+        table.addHandler(handler).forEach(room -> room.runHandler(() -> handler.accept(room)));
+    }
+
+    public List<RoomInvitation> invitations() {
+        return table.invitations();
+    }
+
+    public List<JoinedRoom> rooms() {
+        return table.joined();
+    }
+
+    /**
+     * Returns a joined room, or joins it now.
+     *
+     * @throws RoomForkedException when its chain was found to be forked, which is final
+     */
+    public JoinedRoom join(RoomId id) {
+        while (true) {
+            BooleanSupplier isFree = () -> !(table.entry(id).orElse(null) instanceof RoomTable.Entry.Claimed);
+            if (!client.runtime().await(isFree, OPENING_LIMIT)) {
+                throw new UnreachableException("room " + id + " is still being verified: try again");
+            }
+            Optional<RoomTable.Entry> entry = table.entry(id);
+            if (entry.orElse(null) instanceof RoomTable.Entry.Joined joined) {
+                if (joined.room().closeReason().orElse(null) instanceof RoomForkedException fork) {
+                    throw fork;
+                }
+                if (!joined.room().isClosed()) {
+                    return joined.room();
+                }
+            }
+            Optional<RoomTable.Claim> claim = table.claim(id, entry);
+            if (claim.isPresent()) {
+                return join(claim.get());
+            }
+        }
+    }
+
+    private JoinedRoom join(RoomTable.Claim claim) {
+        RoomId id = claim.room();
+        JoinedRoom room;
+        try {
+            MemberRoom listed = client.control().roomsOf(self).stream()
+                    .filter(one -> one.roomId().equals(id))
+                    .findFirst()
+                    .orElseThrow(() -> new ProblemException(
+                            404, "room-not-found", "Room " + id + " does not exist, or you are not a member of it."));
+            client.memory().join(id);
+            room = opener.open(opener.verify(listed));
+        } catch (RuntimeException | Error e) {
+            release(claim, claim.before());
+            throw e;
+        }
+        begin(claim, room);
+        return room;
+    }
+
+    private void begin(RoomTable.Claim claim, JoinedRoom room) {
+        table.join(claim, room)
+                .ifPresentOrElse(
+                        handlers -> {
+                            handlers.forEach(handler -> room.runHandler(() -> handler.accept(room)));
+                            room.listen(); // after them, so that they come before the first message
+                        },
+                        () -> room.close(new ClientClosedException("the client was closed")));
+        released(claim);
+    }
+
+    private void release(RoomTable.Claim claim, Optional<RoomTable.Entry> result) {
+        table.release(claim, result);
+        released(claim);
+    }
+
+    private void released(RoomTable.Claim claim) {
+        client.runtime().signal();
+        if (listedMeanwhile.remove(claim.room())) {
+            requestUpdate();
+        }
+    }
+
+    private void tryUpdate() {
+        try {
+            update();
+        } catch (ClientException e) {
+            if (ClientFailures.isTransient(e)) {
+                throw e;
+            }
+            ClientLog.debug("cannot refresh the rooms yet: {0}", e.getMessage());
+        }
+    }
+
+    private void update() {
+        long time = table.time();
+        List<MemberRoom> listed = client.control().roomsOf(self);
+        Set<RoomId> ids = listed.stream().map(MemberRoom::roomId).collect(Collectors.toSet());
+        table.remove(room -> !ids.contains(room), time).forEach(this::ended);
+        Set<RoomId> joined = opensAll ? client.memory().joined() : Set.of();
+        for (MemberRoom room : listed) {
+            listedMeanwhile.add(room.roomId()); // first, or the claim could end between the look and this note
+            Optional<RoomTable.Entry> entry = table.entry(room.roomId());
+            if (entry.orElse(null) instanceof RoomTable.Entry.Claimed) {
+                continue;
+            }
+            listedMeanwhile.remove(room.roomId());
+            boolean wasJoined = joined.contains(room.roomId()) || entry.orElse(null) instanceof RoomTable.Entry.Joined;
+            if (entry.orElse(null) instanceof RoomTable.Entry.Joined open
+                    && !open.room().isClosed()) {
+                open.room().listedWith(room.epoch());
+            } else if (entry.map(known -> isWorthALook(known, room, wasJoined)).orElse(opensAll)) {
+                table.claim(room.roomId(), entry).ifPresent(claim -> examineSoon(claim, room, wasJoined));
+            }
+        }
+    }
+
+    private boolean isWorthALook(RoomTable.Entry entry, MemberRoom listed, boolean wasJoined) {
+        if (entry instanceof RoomTable.Entry.Joined closed) {
+            return closed.room()
+                    .closeReason()
+                    .filter(ClientFailures::isOfCircumstances)
+                    .isPresent();
+        }
+        if (entry instanceof RoomTable.Entry.Invited invited) {
+            return wasJoined || !invited.listed().equals(listed) || isAccepted(invited.invitation());
+        }
+        return entry instanceof RoomTable.Entry.NotAdopted waiting
+                && !waiting.listed().equals(listed);
+    }
+
+    private boolean isAccepted(RoomInvitation invitation) {
+        return invitation
+                .author()
+                .filter(author -> author.equals(self) || inviters.contains(author))
+                .isPresent();
+    }
+
+    private void examineSoon(RoomTable.Claim claim, MemberRoom listed, boolean wasJoined) {
+        examinations.incrementAndGet();
+        client.runtime().executor(ClientRuntime.Work.REQUESTS).execute(() -> {
+            try {
+                examine(claim, listed, wasJoined);
+            } catch (ClientException e) {
+                refused(claim, listed, e);
+            } catch (RuntimeException | Error e) {
+                client.onFatal().accept(e);
+            } finally {
+                examinations.decrementAndGet();
+                client.runtime().signal();
+            }
+        });
+    }
+
+    /** Joins a room if it was joined before or its inviter is accepted, and reports the invitation otherwise. */
+    private void examine(RoomTable.Claim claim, MemberRoom listed, boolean wasJoined) {
+        RoomOpener.VerifiedRoom verified = opener.verify(listed);
+        if (!wasJoined) {
+            RoomInvitation invitation = opener.invitation(verified);
+            if (!isAccepted(invitation)) {
+                release(claim, Optional.of(new RoomTable.Entry.Invited(listed, invitation)));
+                if (!(claim.before().orElse(null) instanceof RoomTable.Entry.Invited)) {
+                    client.listener().onInvitation(invitation);
+                }
+                return;
+            }
+            client.memory().join(listed.roomId());
+        }
+        begin(claim, opener.open(verified));
+    }
+
+    private void refused(RoomTable.Claim claim, MemberRoom listed, ClientException reason) {
+        if (RoomChains.isNotAdopted(reason)) {
+            release(claim, Optional.of(new RoomTable.Entry.NotAdopted(listed)));
+            if (!(claim.before().orElse(null) instanceof RoomTable.Entry.NotAdopted)) {
+                client.listener().onRoomBroken(listed.roomId(), reason);
+            }
+        } else if (ClientFailures.isOfCircumstances(reason)) {
+            release(claim, claim.before());
+            ClientFailures.logUnchecked(listed.roomId(), reason);
+            if (ClientFailures.isTransient(reason)) {
+                client.runtime().schedule(RETRY_DELAY, this::requestUpdate);
+            }
+        } else {
+            release(claim, Optional.of(new RoomTable.Entry.Broken()));
+            client.listener().onRoomBroken(listed.roomId(), reason);
+        }
+    }
+
+    /** Ends a room that this identity has left. */
+    public void end(RoomId id) {
+        client.memory().leave(id);
+        table.remove(id::equals, Long.MAX_VALUE).forEach(this::ended);
+    }
+
+    private void ended(JoinedRoom room) {
+        RoomId id = room.ref().roomId();
+        room.close(new ClientClosedException(reasonOfEnd(id)));
+        client.memory().leave(id);
+        client.listener().onRoomLeft(id);
+    }
+
+    private String reasonOfEnd(RoomId room) {
+        try {
+            client.control().room(room);
+        } catch (ProblemException e) {
+            if (e.hasCode("room-deleted")) {
+                return e.detail();
+            }
+        } catch (ClientException e) {
+            ClientLog.debug("cannot find out why room {0} is gone: {1}", room, e.getMessage());
+        }
+        return "you are not a member of room " + room + " any more";
+    }
+
+    /** Joins no further room and calls no further handler. Returns the rooms, which can still send. */
+    public List<JoinedRoom> stop() {
+        List<JoinedRoom> rooms = table.stop();
+        rooms.forEach(room -> room.messages().dispatcher().stop());
+        return rooms;
+    }
+}

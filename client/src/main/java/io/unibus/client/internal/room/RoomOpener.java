@@ -1,0 +1,126 @@
+package io.unibus.client.internal.room;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.RoomForgedException;
+import io.unibus.client.RoomInvitation;
+import io.unibus.client.RoomRef;
+import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.chain.EpochKeySource;
+import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.chain.RoomEpochs;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.codec.HeadSightings;
+import io.unibus.client.internal.codec.PlainRoomCodec;
+import io.unibus.client.internal.codec.RoomCodec;
+import io.unibus.client.internal.codec.SessionGaps;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainMember;
+import io.unibus.protocol.chain.ChainRoomId;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.frame.ReplayGuard;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Verifies the rooms that a node lists, and opens them with the codec for their policy. Thread-safe. */
+final class RoomOpener {
+    private final EncryptedRoomCodec.FrameSigner signer;
+    private final RoomChains chains;
+    private final EpochKeySource keys;
+    private final ClientParts client;
+
+    /**
+     * The replay guards by room. Kept after a room has ended, since a node can hide a room, show it again, and then
+     * replay old frames.
+     */
+    private final Map<RoomId, ReplayGuard> replays = new ConcurrentHashMap<>();
+
+    /**
+     * A room with the properties of its verified chain rather than those of the node's list.
+     *
+     * @param chain empty in a room without encryption
+     * @param link the link that there was before the chain was fetched
+     */
+    record VerifiedRoom(RoomRef room, Optional<PinnedChain> chain, Optional<BusLink> link) {}
+
+    RoomOpener(EncryptedRoomCodec.FrameSigner signer, RoomChains chains, EpochKeySource keys, ClientParts client) {
+        this.signer = signer;
+        this.chains = chains;
+        this.keys = keys;
+        this.client = client;
+    }
+
+    /** @throws ClientException when no node answers, or the room differs from what its owners signed */
+    VerifiedRoom verify(MemberRoom listed) {
+        Optional<BusLink> link = client.session().link();
+        RoomId id = listed.roomId();
+        if (!listed.policy().encrypted()
+                && !ChainRoomId.hasForm(id)
+                && chains.known(id).isEmpty()) {
+            RoomRef plain = new RoomRef(id, listed.subject(), listed.epoch(), listed.policy(), listed.role());
+            return new VerifiedRoom(plain, Optional.empty(), link);
+        }
+        PinnedChain chain = chains.confirm(id).orElseThrow(() -> RoomChains.notAdopted(id));
+        ChainState state = chain.state();
+        ChainMember self = state.member(signer.endpoint())
+                .orElseThrow(() -> new RoomForgedException(id, "you are a member, although no owner has added you."));
+        RoomRef room = new RoomRef(id, state.subject(), state.epoch(), state.policy(), self.role());
+        return new VerifiedRoom(room, Optional.of(chain), link);
+    }
+
+    /** Returns who has invited this identity to a room, and who is in it. */
+    RoomInvitation invitation(VerifiedRoom verified) {
+        RoomId id = verified.room().roomId();
+        Optional<Endpoint> author = Optional.empty();
+        for (RoomLink link : verified.chain().isPresent() ? chains.storedLinks(id, 1) : List.<RoomLink>of()) {
+            boolean addsSelf = link.content().actions().stream()
+                    .anyMatch(action -> action instanceof LinkAction.Add
+                            && action.endpoint().equals(signer.endpoint()));
+            author = addsSelf ? Optional.of(link.content().author()) : author;
+        }
+        List<ChainMember> members = verified.chain()
+                .map(chain -> List.copyOf(chain.state().members().values()))
+                .orElseGet(List::of);
+        return new RoomInvitation(id, verified.room().subject(), author, members);
+    }
+
+    /** Fetches the key of a room, and returns the room, which does not listen yet. */
+    JoinedRoom open(VerifiedRoom verified) {
+        RoomId id = verified.room().roomId();
+        ClientRuntime runtime = client.runtime();
+        HeadSightings sightings = new HeadSightings();
+        Optional<ReplayGuard> guard = verified.chain().map(chain -> guardOf(chain.state()));
+        Optional<RoomEpochs> epochs = verified.chain()
+                .map(chain -> RoomEpochs.open(signer.endpoint(), chain, chains, keys, runtime::nanoTime));
+        RoomCodec codec = epochs.isEmpty()
+                ? new PlainRoomCodec(id, client.sentIds()::contains, runtime)
+                : new EncryptedRoomCodec(
+                        epochs.get(),
+                        signer,
+                        guard.orElseThrow(),
+                        sightings,
+                        new SessionGaps((sender, frames) -> client.listener().onMissing(id, sender, frames)),
+                        runtime);
+        return new JoinedRoom(verified.room(), epochs, sightings, codec, verified.link(), client);
+    }
+
+    private ReplayGuard guardOf(ChainState room) {
+        ReplayGuard known = replays.get(room.room());
+        if (known != null) {
+            return known;
+        }
+        ReplayGuard restored = client.memory()
+                .marks(room.room())
+                .map(marks -> ReplayGuard.restore(marks.replays().upTo(room.epoch())))
+                .orElseGet(ReplayGuard::new);
+        replays.put(room.room(), restored);
+        return restored;
+    }
+}

@@ -1,0 +1,28 @@
+package io.unibus.client.internal.runtime;
+
+import java.lang.System.Logger.Level;
+import org.jspecify.annotations.Nullable;
+
+/** Logs through the Java platform's own logger, so that the client library needs no other. */
+public final class ClientLog {
+    private static final System.Logger log = System.getLogger("io.unibus.client.UnibusClient");
+
+    private ClientLog() {}
+
+    /** Logs a warning in which {@code {0}} stands for the first parameter. */
+    public static void warn(String format, @Nullable Object... parameters) {
+        log.log(Level.WARNING, format, parameters);
+    }
+
+    public static void warn(String message, Throwable failure) {
+        log.log(Level.WARNING, message, failure);
+    }
+
+    public static void info(String format, @Nullable Object... parameters) {
+        log.log(Level.INFO, format, parameters);
+    }
+
+    public static void debug(String format, @Nullable Object... parameters) {
+        log.log(Level.DEBUG, format, parameters);
+    }
+}

@@ -1,0 +1,51 @@
+package io.unibus.client.internal.runtime;
+
+import io.unibus.client.ClientClosedException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/** The clock and the threads of one client. Tests replace it to run clients in simulated time. Thread-safe. */
+public interface ClientRuntime extends InstantSource {
+    /** The kinds of work, which must not wait for each other. */
+    enum Work {
+        /** Decodes frames and calls the program's handlers. */
+        HANDLERS,
+        /** Asks nodes over HTTP. */
+        REQUESTS,
+        /** Connects to the bus and subscribes. */
+        CONNECTION,
+        /** Seals and sends frames, and completes receipts. */
+        SENDING
+    }
+
+    /** Returns the time of a monotonic clock in nanoseconds. */
+    long nanoTime();
+
+    /** Returns a random number from 0 to 1, for jitter. */
+    double jitter();
+
+    /** Returns the executor for a kind of work. It discards tasks after {@link #shutDown}. */
+    Executor executor(Work work);
+
+    /** Runs a task on a thread that {@link #shutDown} does not end, so that the task may call it. */
+    void runApart(Runnable task);
+
+    /** Runs a task after a delay. The task must not block. */
+    void schedule(Duration delay, Runnable task);
+
+    /**
+     * Blocks a thread of the program until a condition holds, which is checked after each {@link #signal}.
+     *
+     * @return false when the limit has passed first
+     * @throws ClientClosedException when the thread is interrupted; its flag stays set
+     */
+    boolean await(BooleanSupplier condition, Duration limit);
+
+    /** Makes the threads in {@link #await} check their conditions. Costs next to nothing while none waits. */
+    void signal();
+
+    /** Ends all threads, and waits at most for the limit until they have ended. */
+    void shutDown(Duration limit);
+}

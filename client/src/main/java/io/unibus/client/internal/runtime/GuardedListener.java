@@ -1,0 +1,67 @@
+package io.unibus.client.internal.runtime;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.ClientListener;
+import io.unibus.client.MessageLoss;
+import io.unibus.client.RefusedFrame;
+import io.unibus.client.RoomInvitation;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
+
+/** Passes events to a program's listener, and logs what that throws, so that it does not end a room or the client. */
+public final class GuardedListener implements ClientListener {
+    private final ClientListener listener;
+
+    public GuardedListener(ClientListener listener) {
+        this.listener = listener;
+    }
+
+    private static void tell(Runnable event) {
+        ClientFailures.thrownBy(event).ifPresent(failure -> ClientLog.warn("the listener has failed", failure));
+    }
+
+    @Override
+    public void onRefused(RefusedFrame frame) {
+        tell(() -> listener.onRefused(frame));
+    }
+
+    @Override
+    public void onMissing(RoomId room, Endpoint sender, long frames) {
+        tell(() -> listener.onMissing(room, sender, frames));
+    }
+
+    @Override
+    public void onLoss(MessageLoss loss) {
+        tell(() -> listener.onLoss(loss));
+    }
+
+    @Override
+    public void onHandlerFailed(RoomId room, Throwable failure) {
+        tell(() -> listener.onHandlerFailed(room, failure));
+    }
+
+    @Override
+    public void onRoomBroken(RoomId room, ClientException reason) {
+        tell(() -> listener.onRoomBroken(room, reason));
+    }
+
+    @Override
+    public void onRoomLeft(RoomId room) {
+        tell(() -> listener.onRoomLeft(room));
+    }
+
+    @Override
+    public void onInvitation(RoomInvitation invitation) {
+        tell(() -> listener.onInvitation(invitation));
+    }
+
+    @Override
+    public void onConnected(String server) {
+        tell(() -> listener.onConnected(server));
+    }
+
+    @Override
+    public void onDisconnected(String reason) {
+        tell(() -> listener.onDisconnected(reason));
+    }
+}

@@ -1,0 +1,125 @@
+package io.unibus.client.internal.runtime;
+
+import io.unibus.client.ClientClosedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a client on daemon threads of its own, by the clocks of the system. Thread-safe. */
+public final class ThreadRuntime implements ClientRuntime {
+    private static final int HANDLER_THREADS = 12;
+    private static final int MOST_BLOCKED_HANDLERS = 256;
+    private static final int REQUEST_THREADS = 8;
+
+    private final ScheduledThreadPoolExecutor timer =
+            new ScheduledThreadPoolExecutor(1, ElasticPool.named("unibus-timer"), (task, ended) -> {});
+    private final Map<Work, ElasticPool> pools = new EnumMap<>(Work.class);
+    private final Optional<Executor> handlers;
+    private final AtomicReference<@Nullable CompletableFuture<Boolean>> nextSignal = new AtomicReference<>();
+
+    /** @param handlers the program's executor for handlers; empty for threads of the client */
+    public ThreadRuntime(Optional<Executor> handlers) {
+        this.handlers = handlers;
+        pools.put(Work.HANDLERS, new ElasticPool("unibus-room", HANDLER_THREADS, MOST_BLOCKED_HANDLERS, timer));
+        pools.put(Work.REQUESTS, new ElasticPool("unibus-request", REQUEST_THREADS, REQUEST_THREADS, timer));
+        pools.put(Work.CONNECTION, new ElasticPool("unibus-connection", 1, 1, timer));
+        pools.put(Work.SENDING, new ElasticPool("unibus-outbox", 1, 1, timer));
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.now();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public double jitter() {
+        return ThreadLocalRandom.current().nextDouble();
+    }
+
+    @Override
+    public Executor executor(Work work) {
+        return handlers.filter(given -> work == Work.HANDLERS).orElse(Objects.requireNonNull(pools.get(work)));
+    }
+
+    @Override
+    public void runApart(Runnable task) {
+        ElasticPool.named("unibus-client-end").newThread(task).start();
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        var unused = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public boolean await(BooleanSupplier condition, Duration limit) {
+        long deadline = nanoTime() + limit.toNanos();
+        try {
+            while (true) {
+                CompletableFuture<Boolean> signal =
+                        nextSignal.updateAndGet(shared -> shared == null ? new CompletableFuture<>() : shared);
+                if (condition.getAsBoolean()) {
+                    return true;
+                }
+                long left = deadline - nanoTime();
+                if (left <= 0) {
+                    return false;
+                }
+                Objects.requireNonNull(signal).get(left, TimeUnit.NANOSECONDS);
+            }
+        } catch (TimeoutException | ExecutionException e) {
+            return condition.getAsBoolean();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientClosedException("interrupted while waiting");
+        }
+    }
+
+    @Override
+    public void signal() {
+        CompletableFuture<Boolean> awaited = nextSignal.get() == null ? null : nextSignal.getAndSet(null);
+        if (awaited != null) {
+            awaited.complete(true);
+        }
+    }
+
+    /** Interrupts requests at once, and handlers after half of the limit. */
+    @Override
+    public void shutDown(Duration limit) {
+        long end = nanoTime() + limit.toNanos();
+        timer.shutdownNow();
+        pools.forEach((work, pool) -> pool.shutDown(work == Work.REQUESTS || work == Work.CONNECTION));
+        try {
+            awaitPools(end - limit.toNanos() / 2);
+            pools.values().forEach(pool -> pool.shutDown(true));
+            awaitPools(end);
+        } catch (InterruptedException e) {
+            pools.values().forEach(pool -> pool.shutDown(true));
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void awaitPools(long deadline) throws InterruptedException {
+        for (ElasticPool pool : pools.values()) {
+            pool.awaitEnd(deadline - nanoTime());
+        }
+    }
+}
