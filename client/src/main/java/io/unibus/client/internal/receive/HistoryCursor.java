@@ -48,7 +48,7 @@ final class HistoryCursor implements AutoCloseable {
     private long pageFetchedAt;
     private int lateAnswers;
 
-    /** Whether the decoder knows all frames before the position. */
+    /** True if the decoder knows all frames before the position. */
     private boolean isComplete;
 
     /** Reads those frames, once a verdict depends on them. */

@@ -39,10 +39,10 @@ public final class HistoryInput implements FrameInput {
     /** The cursor at the end; empty until a frame or a subscriber says where that is. */
     private Optional<HistoryCursor> end = Optional.empty();
 
-    /** Whether a link was lost since the end was verified, so that the history may be another. */
+    /** True if a link was lost since the end was verified, so that the history may be another. */
     private boolean isInDoubt;
 
-    /** Whether a frame was decoded and not all of its messages were handled. Its marks must not be stored then. */
+    /** True if a frame was decoded and not all of its messages were handled. Its marks must not be stored then. */
     private boolean isWithinFrame;
 
     public HistoryInput(Parts parts, HistoryPages pages) {

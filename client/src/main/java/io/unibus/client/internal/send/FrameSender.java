@@ -51,7 +51,7 @@ public final class FrameSender implements AutoCloseable {
     /** The number of unconfirmed bytes above which the sender waits for the server. */
     private long window = MIN_WINDOW;
 
-    /** Whether the program waited for the last receipts, and so probably waits for the next ones. */
+    /** True if the program waited for the last receipts, and so probably waits for the next ones. */
     private boolean receiptsAwaited = true;
 
     private boolean confirmationScheduled;

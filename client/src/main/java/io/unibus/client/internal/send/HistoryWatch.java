@@ -3,7 +3,7 @@ package io.unibus.client.internal.send;
 import java.util.OptionalLong;
 
 /**
- * What a sender knows of the end of a history, from the frames that arrive: up to which position no frame can be of a later
+ * Follows the end of a history for a sender, by the frames that arrive. It knows up to which position no frame can be of a later
  * epoch than its own. Only behind such a frame could readers refuse one of its own. Guarded by its {@link HistorySender}.
  */
 final class HistoryWatch {
