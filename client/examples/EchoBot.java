@@ -1,3 +1,5 @@
+import io.unibus.client.BusRoom;
+import io.unibus.client.From;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.Endpoint;
 import java.net.URI;
@@ -10,12 +12,17 @@ public final class EchoBot {
     public static void main(String[] args) {
         try (UnibusClient bus = UnibusClient.connect(URI.create(args[0]), Path.of(args[1]))) {
             bus.acceptInvitationsFrom(new Endpoint(args[2])); // nobody else can draw this bot into a room
-            bus.onRoom(room -> room.subscribe(message -> {
+            bus.onRoom(room -> room.subscribe(start(room), message -> {
                 if (!message.isMine()) {
                     room.publish("echo: " + message.text());
                 }
             }));
             bus.run(); // until close or Ctrl-C
         }
+    }
+
+    /** Misses nothing in a room with history: neither what was said before it joined, nor while it was down. */
+    private static From start(BusRoom room) {
+        return room.info().policy().history().isPresent() ? From.saved("echo").orElse(From.beginning()) : From.now();
     }
 }

@@ -67,7 +67,7 @@ final class ClientExamplesIT {
                 .getOutputStream()
                 .write("build 17 is green\nbuild 18 is not\n".getBytes(StandardCharsets.UTF_8));
 
-        assertThat(publisher.await().lines()).containsExactly("handed to the bus", "handed to the bus");
+        assertThat(publisher.await().lines()).containsExactly("stored by a quorum", "stored by a quorum");
         bot.end();
     }
 

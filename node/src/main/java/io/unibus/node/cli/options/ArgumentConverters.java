@@ -62,6 +62,14 @@ public final class ArgumentConverters {
         }
     }
 
+    /** Converts the place of a first start, which cannot be the saved one. */
+    public static final class ToFirstStart implements ITypeConverter<StartPosition> {
+        @Override
+        public StartPosition convert(String text) {
+            return parseStart(text, "now, all");
+        }
+    }
+
     public static final class ToCount implements ITypeConverter<Long> {
         @Override
         public Long convert(String text) {

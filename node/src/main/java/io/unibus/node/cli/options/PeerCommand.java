@@ -57,12 +57,13 @@ public abstract class PeerCommand extends BaseCommand {
         run(identity, ControlPlaneClient.of(found.url(), identity, found.trust()));
     }
 
-    /** Connects to the bus. */
+    /** Connects to the bus, for the rooms that the command names. */
     protected final UnibusClient bus(Identity identity, ClientListener listener) {
         NodeAddress found = Objects.requireNonNull(node);
         UnibusClientBuilder builder = UnibusClient.builder(found.url())
                 .identity(identity)
                 .state(statePath())
+                .onlyNamedRooms()
                 .listener(listener);
         found.trust().ifPresent(builder::trust);
         return builder.connect();

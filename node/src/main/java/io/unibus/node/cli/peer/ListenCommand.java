@@ -45,6 +45,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  unibus listen --identity bob.seed team.chat builds",
             "  unibus listen --from 1h --json ROOM | jq .text",
+            "  unibus listen --from saved --else all jobs",
             "  unibus listen --count 1 --timeout 30s replies"
         })
 public final class ListenCommand extends PeerCommand implements IExitCodeGenerator {
@@ -61,6 +62,14 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
                 "Default: now; with --until-end, all."
             })
     private @Nullable StartPosition from;
+
+    @Option(
+            names = "--else",
+            paramLabel = "PLACE",
+            converter = ArgumentConverters.ToFirstStart.class,
+            description =
+                    "With --from saved: where to begin if nothing is saved yet: now, all, or an age. Default: now.")
+    private @Nullable StartPosition firstStart;
 
     @Option(names = "--until-end", description = "End after the last message that is stored now.")
     private boolean untilEnd;
@@ -101,7 +110,7 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
                 UnibusClient bus = bus(identity, notices)) {
             pipe.start();
             var unused = end.whenComplete((reason, failure) -> bus.stop());
-            List<BusRoom> rooms = open(bus);
+            List<BusRoom> rooms = open(bus, start);
             endWithRooms(rooms, notices);
             if (untilEnd) {
                 if (start.isSaved()) {
@@ -122,6 +131,14 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
     }
 
     private StartPosition start() {
+        if (firstStart != null) {
+            if (from == null || !from.isSaved()) {
+                throw new ParameterException(
+                        spec.commandLine(),
+                        "--else stands in for a saved position that is missing: give --from saved too");
+            }
+            return new StartPosition(from.from().orElse(firstStart.from()), true);
+        }
         if (from == null) {
             return untilEnd ? StartPosition.ALL : StartPosition.NOW;
         }
@@ -145,13 +162,13 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
     }
 
     /** Opens each room once. If one has no history to begin in, fails before anything is printed. */
-    private List<BusRoom> open(UnibusClient bus) {
+    private List<BusRoom> open(UnibusClient bus, StartPosition start) {
         Map<RoomId, BusRoom> rooms = new LinkedHashMap<>();
         roomNames.stream().map(bus::room).forEach(room -> rooms.putIfAbsent(room.id(), room));
-        if (untilEnd || !start().equals(StartPosition.NOW)) {
+        if (untilEnd || !start.equals(StartPosition.NOW)) {
             rooms.values().stream()
                     .filter(room -> room.info().policy().history().isEmpty())
-                    .forEach(room -> room.history(start().from()).close()); // throws the library's reason
+                    .forEach(room -> room.history(start.from()).close()); // throws the library's reason
         }
         return List.copyOf(rooms.values());
     }

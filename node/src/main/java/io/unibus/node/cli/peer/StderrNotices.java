@@ -2,6 +2,7 @@ package io.unibus.node.cli.peer;
 
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
+import io.unibus.client.MessageLoss;
 import io.unibus.client.ProblemException;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.RoomInvitation;
@@ -44,6 +45,11 @@ final class StderrNotices implements ClientListener {
     @Override
     public void onMissing(RoomId room, Endpoint sender, long frames) {
         tell(frames + " frames of " + sender + " are missing");
+    }
+
+    @Override
+    public void onLoss(MessageLoss loss) {
+        tell(loss.detail());
     }
 
     @Override

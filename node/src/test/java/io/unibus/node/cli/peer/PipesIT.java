@@ -129,6 +129,30 @@ final class PipesIT {
     }
 
     @Test
+    void elseSaysWhereOnlyTheFirstStartBegins() {
+        room("invited", "--history 1h");
+        succeeded(send("invited", "1\n2\n"));
+
+        assertThat(listen("--from saved --else all --raw --count 1 invited")).isEqualTo("1\n");
+        assertThat(listen("--from saved --else all --raw --until-end invited")).isEqualTo("2\n");
+    }
+
+    @Test
+    void messagesThatExpiredUnreadAreToldOnce() {
+        room("small", "--history 1h --history-bytes 1M");
+        assertThat(listen("--from saved --until-end small")).isEmpty();
+        succeeded(send("small --wait", ("x".repeat(400_000) + "\n").repeat(4)));
+
+        CommandRun late = succeeded(run("bob", "listen --from saved --until-end small", ""));
+
+        assertThat(late.out().lines().count()).isEqualTo(2);
+        assertThat(late.err().lines().filter(line -> line.contains("expired unread")))
+                .singleElement()
+                .asString()
+                .contains("2 frames");
+    }
+
+    @Test
     void timeoutIsAFailureOnlyIfSomethingWasAwaited() {
         room("quiet", "");
         assertThat(listen("--timeout 1 quiet")).isEmpty();
