@@ -1,0 +1,229 @@
+package io.unibus.client.internal.bus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.nats.client.AuthenticationException;
+import io.unibus.client.Identity;
+import io.unibus.client.ProblemException;
+import io.unibus.client.RevokedException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ManualRuntime;
+import io.unibus.client.internal.runtime.RecordingListener;
+import io.unibus.protocol.Endpoint;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class BusSessionTest {
+    private static final Endpoint SELF = Identity.generate(new SecureRandom()).endpoint();
+    private static final IOException REFUSED = new AuthenticationException("Authorization Violation");
+    private static final IOException NO_SERVER = new IOException("no server");
+
+    private final ManualRuntime runtime = new ManualRuntime();
+    private final ScriptedNodes nodes = new ScriptedNodes();
+    private final RecordingListener listener = new RecordingListener();
+    private final List<Throwable> ends = new ArrayList<>();
+    private final BusSession session = new BusSession(nodes, new NodeFinder(SELF, nodes), runtime, listener, ends::add);
+    private final RecordingSubject hints = new RecordingSubject("hints");
+    private final RecordingSubject room = new RecordingSubject("room");
+
+    private static final class RecordingSubject implements GrantedSubject {
+        private final String name;
+        private final List<String> events = new ArrayList<>();
+
+        RecordingSubject(String name) {
+            this.name = name;
+        }
+
+        @Override
+        public String subject() {
+            return name;
+        }
+
+        @Override
+        public boolean publishesOn(String other) {
+            return other.equals("to." + name);
+        }
+
+        @Override
+        public void arrived(BusMessage message) {
+            events.add("arrived");
+        }
+
+        @Override
+        public void granted(BusLink link) {
+            events.add("granted");
+        }
+
+        @Override
+        public void denied() {
+            events.add("denied");
+        }
+
+        @Override
+        public void disconnected() {
+            events.add("disconnected");
+        }
+    }
+
+    private void openWithRoom() {
+        session.open(hints);
+        session.subscribe(room);
+        runtime.runReady();
+    }
+
+    /** Has the nodes refuse each request after the first. */
+    private void refuseOverHttp(int status, String code) {
+        nodes.onNodes = () -> nodes.onNodes = () -> {
+            throw new ProblemException(status, code, "Refused.");
+        };
+    }
+
+    @Test
+    void aLoginThatIsRefusedOnceIsNoRevocation() {
+        nodes.loginFailures.add(REFUSED);
+        session.open(hints);
+
+        nodes.loginFailures.addAll(Collections.nCopies(20, REFUSED));
+        nodes.link().close();
+        runtime.pass(Duration.ofMinutes(1));
+
+        assertThat(session.link()).contains(nodes.links.get(1));
+        assertThat(ends).isEmpty();
+    }
+
+    @Test
+    void aBusThatRefusesEveryLoginEndsTheStartSoon() {
+        nodes.loginFailures.addAll(Collections.nCopies(100, REFUSED));
+
+        assertThatExceptionOfType(RevokedException.class).isThrownBy(() -> session.open(hints));
+        assertThat(runtime.elapsed()).isLessThan(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void aBusThatDoesNotAnswerEndsTheStartAfterFifteenSeconds() {
+        nodes.loginFailures.addAll(Collections.nCopies(100, NO_SERVER));
+
+        assertThatExceptionOfType(UnreachableException.class)
+                .isThrownBy(() -> session.open(hints))
+                .withMessageContainingAll(ScriptedNodes.FIRST, "no server");
+        assertThat(runtime.elapsed()).hasSeconds(15);
+    }
+
+    @Test
+    void aNodeThatRefusesTheIdentityEndsTheSession() {
+        refuseOverHttp(403, "revoked");
+        session.open(hints);
+        nodes.loginFailures.addAll(Collections.nCopies(100, REFUSED));
+
+        nodes.link().close();
+        runtime.pass(Duration.ofMinutes(1));
+
+        assertThat(ends).singleElement().isInstanceOf(RevokedException.class);
+        assertThat(nodes.logins).hasValue(2);
+    }
+
+    @Test
+    void aRefusedSignatureIsNoRevocation() {
+        refuseOverHttp(401, "signature-expired");
+        session.open(hints);
+        nodes.loginFailures.add(REFUSED);
+
+        nodes.link().close();
+        runtime.pass(Duration.ofSeconds(1));
+
+        assertThat(ends).isEmpty();
+        assertThat(session.link()).isPresent();
+    }
+
+    @Test
+    void aLostLinkIsReplacedAtAnotherNodeWithAllSubscriptions() {
+        openWithRoom();
+
+        nodes.link().close();
+        runtime.runReady();
+        nodes.link().deliver("room", "a");
+
+        assertThat(listener.events)
+                .containsExactly(
+                        "connected " + ScriptedNodes.FIRST, "disconnected cut", "connected " + ScriptedNodes.SECOND);
+        assertThat(room.events).containsExactly("granted", "disconnected", "granted", "arrived");
+        assertThat(nodes.link().subscriptions).containsExactlyInAnyOrder("hints", "room");
+    }
+
+    @Test
+    void aLinkThatEndsWithoutAnEventIsFoundByTheCheck() {
+        session.open(hints);
+        nodes.link().endSilently();
+
+        session.checkLink();
+        runtime.runReady();
+
+        assertThat(session.link()).contains(nodes.links.get(1));
+    }
+
+    @Test
+    void aDeniedSubscriptionIsRepeatedUntilItIsGranted() {
+        nodes.onLogin = link -> link.forbidden.add("room");
+        openWithRoom();
+        runtime.pass(Duration.ofSeconds(1));
+        assertThat(room.events).containsOnly("denied");
+
+        nodes.link().forbidden.clear();
+        runtime.pass(Duration.ofSeconds(1));
+        assertThat(room.events).endsWith("granted").containsOnlyOnce("granted");
+        assertThat(hints.events).containsExactly("granted");
+    }
+
+    @Test
+    void aDeniedPublicationTakesTheGrantBackForAMoment() {
+        openWithRoom();
+
+        nodes.link().events().denied("to.room");
+        nodes.link().events().denied("to.room");
+        runtime.pass(Duration.ofSeconds(1));
+
+        assertThat(room.events).containsExactly("granted", "denied", "granted");
+    }
+
+    @Test
+    void aSlowServerIsAskedAgainBeforeAnythingIsGranted() {
+        nodes.onLogin = link -> link.unansweredFlushes.set(2);
+
+        session.open(hints);
+
+        assertThat(nodes.link().flushes).hasValue(3);
+        assertThat(hints.events).containsExactly("granted");
+    }
+
+    @Test
+    void theEndOfASubscriptionLeavesItsSuccessorAlone() {
+        openWithRoom();
+        RecordingSubject successor = new RecordingSubject("room");
+        session.subscribe(successor);
+        session.unsubscribe(room);
+        runtime.runReady();
+        nodes.link().deliver("room", "a");
+        assertThat(successor.events).containsExactly("granted", "arrived");
+
+        session.unsubscribe(successor);
+        runtime.runReady();
+        assertThat(nodes.link().subscriptions).containsExactly("hints");
+    }
+
+    @Test
+    void aLinkThatComesAfterTheEndIsClosed() {
+        session.open(hints);
+        nodes.onLogin = link -> session.close();
+
+        nodes.link().close();
+        runtime.pass(Duration.ofMinutes(1));
+
+        assertThat(nodes.links).hasSize(2).noneMatch(RecordingLink::isOpen);
+    }
+}

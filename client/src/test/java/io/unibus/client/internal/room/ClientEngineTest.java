@@ -1,0 +1,213 @@
+package io.unibus.client.internal.room;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.Receipt;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ManualRuntime;
+import io.unibus.protocol.RoomId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class ClientEngineTest {
+    private final ManualRuntime runtime = new ManualRuntime();
+    private final ScriptedClient client = new ScriptedClient(runtime, true);
+    private final RoomId room = client.addJoined("room");
+    private final List<String> received = new ArrayList<>();
+    private final Logger log = Logger.getLogger(UnibusClient.class.getName());
+    private final List<Throwable> logged = new ArrayList<>();
+
+    @BeforeEach
+    void captureLog() {
+        log.setFilter(entry -> {
+            logged.add(entry.getThrown());
+            return false;
+        });
+    }
+
+    @AfterEach
+    void releaseLog() {
+        log.setFilter(null);
+    }
+
+    static List<Throwable> thrown() {
+        return List.of(
+                new IllegalStateException("unchecked"),
+                new IOException("checked"),
+                new InterruptedException("interrupted"),
+                new UnreachableException("one that the client's own tasks are repeated after"),
+                new ClientClosedException("one that ends a room"),
+                new AssertionError("assertion"),
+                new StackOverflowError("deep"),
+                new OutOfMemoryError("one array too large"),
+                new NoClassDefFoundError("missing"),
+                new Error("of another library"),
+                new Throwable("neither"));
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void raise(Throwable failure) throws T {
+        throw (T) failure;
+    }
+
+    private void start() {
+        client.start();
+        runtime.runReady();
+    }
+
+    private void deliver(String... texts) {
+        for (String text : texts) {
+            client.nodes.link().deliver("room", text);
+        }
+        runtime.pass(Duration.ofSeconds(5));
+    }
+
+    @ParameterizedTest
+    @MethodSource("thrown")
+    void whatAHandlerThrowsIsReportedAndTheNextMessageFollows(Throwable failure) {
+        start();
+        client.subscribe(room, text -> raise(failure));
+        client.subscribe(room, received::add);
+
+        deliver("a", "b");
+
+        assertThat(received).containsExactly("a", "b");
+        assertThat(client.listener.handlerFailures).containsExactly(failure, failure);
+        assertThat(client.engine.ended()).isNotDone();
+    }
+
+    @ParameterizedTest
+    @MethodSource("thrown")
+    void whatAHandlerOfRoomsThrowsIsReportedAndTheRoomGoesOn(Throwable failure) {
+        client.directory.onRoom(joined -> raise(failure));
+        client.directory.onRoom(joined -> ScriptedClient.subscribe(joined, received::add));
+        start();
+
+        deliver("a");
+
+        assertThat(received).containsExactly("a");
+        assertThat(client.listener.handlerFailures).containsExactly(failure);
+    }
+
+    @ParameterizedTest
+    @MethodSource("thrown")
+    void whatAListenerThrowsEndsNothing(Throwable failure) {
+        client.listener.onEvent = () -> raise(failure);
+        client.addInvitation("offered");
+        start();
+        client.subscribe(room, text -> raise(failure));
+        client.subscribe(room, received::add);
+
+        client.nodes.link().close();
+        runtime.runReady();
+        deliver("a", "b");
+
+        assertThat(received).containsExactly("a", "b");
+        assertThat(client.directory.invitations()).hasSize(1);
+        assertThat(logged).contains(failure);
+        assertThat(client.engine.ended()).isNotDone();
+    }
+
+    @Test
+    void anInterruptOfAHandlerDoesNotReachTheNextMessage() {
+        start();
+        client.subscribe(room, text -> {
+            received.add(text + " " + Thread.currentThread().isInterrupted());
+            Thread.currentThread().interrupt();
+        });
+
+        deliver("a", "b");
+
+        assertThat(received).containsExactly("a false", "b false");
+    }
+
+    @Test
+    void aBrokenJavaMachineEndsTheClient() {
+        start();
+        client.subscribe(room, text -> raise(new InternalError("broken")));
+
+        deliver("a");
+
+        assertThat(client.engine.ended()).isCompletedExceptionally();
+        assertThat(client.releases).hasValue(1);
+    }
+
+    @Test
+    void aStartThatFailsFreesEverything() {
+        client.nodes.onListing = () -> raise(new UnreachableException("no node answers"));
+
+        assertThatExceptionOfType(UnreachableException.class).isThrownBy(client::start);
+        assertThat(client.nodes.link().isOpen()).isFalse();
+        assertThat(client.releases).hasValue(1);
+    }
+
+    @Test
+    void closingSendsWhatWaitsAndCallsNoFurtherHandler() {
+        start();
+        client.subscribe(room, received::add);
+        client.nodes.link().deliver("room", "unread");
+        CompletableFuture<Receipt> receipt = client.publish(room, "a");
+
+        client.engine.close();
+        client.engine.close();
+
+        assertThat(receipt).isCompleted();
+        assertThat(received).isEmpty();
+        assertThat(runtime.elapsed()).isZero();
+        assertThat(client.nodes.link().isOpen()).isFalse();
+        assertThat(client.releases).hasValue(1);
+        assertThat(client.engine.ended()).isCompleted();
+    }
+
+    @Test
+    void closingWithoutABusFailsWhatWaitsAfterFiveSeconds() {
+        start();
+        client.nodes.loginFailures.addAll(Collections.nCopies(100, new IOException("no server")));
+        client.nodes.link().close();
+        CompletableFuture<Receipt> receipt = client.publish(room, "a");
+
+        client.engine.close();
+
+        assertThat(runtime.elapsed()).hasSeconds(5);
+        assertThat(receipt)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(ClientClosedException.class);
+    }
+
+    @Test
+    void aHandlerThatDoesNotReturnDelaysTheEndBySixSeconds() {
+        start();
+        client.subscribe(room, text -> client.engine.close());
+
+        client.nodes.link().deliver("room", "a");
+        runtime.runReady();
+
+        assertThat(runtime.elapsed()).hasSeconds(6); // the seventh is for the threads
+        assertThat(client.releases).hasValue(1);
+    }
+
+    @Test
+    void anInterruptedThreadClosesEverythingAndKeepsItsFlag() {
+        start();
+        Thread.currentThread().interrupt();
+
+        client.engine.close();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(client.releases).hasValue(1);
+    }
+}

@@ -1,0 +1,79 @@
+package io.unibus.client.internal.room;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.internal.runtime.ThreadRuntime;
+import io.unibus.protocol.RoomId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs a client on real threads, without a network. */
+@Timeout(60)
+final class ClientThreadsTest {
+    private final Set<Thread> before = Thread.getAllStackTraces().keySet();
+    private final ScriptedClient client = new ScriptedClient(new ThreadRuntime(Optional.empty()), true);
+    private final Semaphore mayReturn = new Semaphore(0);
+
+    private List<Thread> threads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith("unibus-") && !before.contains(thread))
+                .toList();
+    }
+
+    @AfterEach
+    void closingEndsAllThreads() throws InterruptedException {
+        mayReturn.release(1_000);
+        client.engine.close();
+        for (Thread thread : threads()) {
+            thread.join(Duration.ofSeconds(10).toMillis()); // an idle thread would end by itself after 30 s
+        }
+        assertThat(threads()).isEmpty();
+    }
+
+    private List<RoomId> startWithRooms(int count) {
+        List<RoomId> rooms = IntStream.range(0, count)
+                .mapToObj(i -> client.addJoined("room" + i))
+                .toList();
+        client.start();
+        rooms.forEach(room -> client.directory.join(room).awaitGrant());
+        return rooms;
+    }
+
+    @Test
+    void aThousandRoomsShareAFewThreads() throws InterruptedException {
+        CountDownLatch handled = new CountDownLatch(1_000);
+        for (RoomId room : startWithRooms(1_000)) {
+            client.subscribe(room, text -> handled.countDown());
+            client.nodes.link().deliver(room.value(), "a");
+        }
+
+        handled.await();
+
+        assertThat(threads()).hasSizeLessThanOrEqualTo(40);
+    }
+
+    @Test
+    void blockedHandlersStopNeitherOtherRoomsNorSending() throws InterruptedException {
+        List<RoomId> rooms = startWithRooms(20);
+        CountDownLatch begun = new CountDownLatch(rooms.size());
+        for (RoomId room : rooms) {
+            client.subscribe(room, text -> {
+                begun.countDown();
+                mayReturn.acquireUninterruptibly();
+            });
+            client.nodes.link().deliver(room.value(), "a");
+        }
+
+        begun.await();
+
+        assertThat(client.publish(rooms.get(0), "b")).succeedsWithin(Duration.ofSeconds(30));
+    }
+}

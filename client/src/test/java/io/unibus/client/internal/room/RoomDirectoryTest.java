@@ -1,0 +1,175 @@
+package io.unibus.client.internal.room;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ManualRuntime;
+import io.unibus.protocol.RoomId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class RoomDirectoryTest {
+    private final ManualRuntime runtime = new ManualRuntime();
+    private final ScriptedClient client = new ScriptedClient(runtime, true);
+    private final RoomDirectory directory = client.directory;
+
+    private static List<String> names(List<JoinedRoom> rooms) {
+        return rooms.stream().map(room -> room.ref().roomId().value()).toList();
+    }
+
+    private void hint() {
+        client.hint();
+        runtime.runReady();
+    }
+
+    private static void findNoNode() {
+        throw new UnreachableException("no node answers");
+    }
+
+    @Test
+    void theStartOpensJoinedRoomsAndReportsOthersOnce() {
+        client.addJoined("joined");
+        client.addInvitation("offered");
+
+        client.engine.start();
+        assertThat(names(directory.rooms())).containsExactly("joined");
+        assertThat(directory.invitations()).hasSize(1);
+
+        hint();
+        assertThat(client.listener.events).containsOnlyOnce("invited offered");
+    }
+
+    @Test
+    void anIdleClientAsksAboutNoRoom() {
+        IntStream.range(0, 50).forEach(i -> client.addJoinedWithHistory("room" + i));
+        client.addInvitation("offered");
+        client.start();
+
+        runtime.pass(RoomPatrol.INTERVAL.multipliedBy(10));
+
+        assertThat(client.nodes.listings).hasValue(11);
+        assertThat(client.verifications).hasValue(51);
+        assertThat(client.nodes.historyReads).hasValue(0);
+    }
+
+    @Test
+    void aClientForNamedRoomsOpensAndReportsNoOthers() {
+        ScriptedClient command = new ScriptedClient(runtime, false);
+        RoomId named = command.addJoined("named");
+        command.addJoined("other");
+        command.addInvitation("offered");
+        command.start();
+
+        command.directory.join(named).awaitGrant();
+        runtime.pass(RoomPatrol.INTERVAL.multipliedBy(2));
+
+        assertThat(names(command.directory.rooms())).containsExactly("named");
+        assertThat(command.verifications).hasValue(1);
+        assertThat(command.listener.events).isEmpty();
+    }
+
+    @Test
+    void aHandlerGetsEachRoomOnceAndBeforeItsFirstMessage() {
+        List<String> events = new ArrayList<>();
+        client.addJoined("present");
+        client.start();
+        directory.onRoom(room -> {
+            events.add(room.ref().roomId().value());
+            ScriptedClient.subscribe(room, events::add);
+        });
+
+        client.addJoined("future");
+        client.hint();
+        assertThat(runtime.await(() -> client.nodes.link().subscriptions.contains("future"), Duration.ZERO))
+                .isTrue();
+        client.nodes.link().deliver("future", "first");
+        hint();
+
+        assertThat(events).containsExactly("present", "future", "first");
+    }
+
+    @Test
+    void aCallerWaitsForTheRoomThatIsBeingOpened() {
+        client.start();
+        RoomId id = client.addJoined("room");
+        client.hint();
+        assertThat(runtime.await(() -> client.nodes.listings.get() == 2, Duration.ZERO))
+                .isTrue();
+
+        JoinedRoom room = directory.join(id);
+
+        assertThat(directory.rooms()).containsExactly(room);
+        assertThat(client.verifications).hasValue(1);
+    }
+
+    @Test
+    void aJoinThatFailsLeavesTheInvitationAndCanBeRepeated() {
+        RoomId id = client.addInvitation("room");
+        client.start();
+        client.onVerification = RoomDirectoryTest::findNoNode;
+        assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> directory.join(id));
+        assertThat(directory.invitations()).hasSize(1);
+
+        client.onVerification = () -> {};
+        assertThat(directory.join(id).isClosed()).isFalse();
+        assertThat(directory.invitations()).isEmpty();
+    }
+
+    @Test
+    void aRoomThatIsNoLongerListedEnds() {
+        RoomId id = client.addJoined("room");
+        client.start();
+        JoinedRoom room = directory.join(id);
+
+        client.nodes.rooms.clear();
+        hint();
+
+        assertThat(room.closeReason().orElseThrow()).hasMessageContaining("not a member");
+        assertThat(client.listener.events).containsExactly("left room");
+        assertThat(client.nodes.link().subscriptions).doesNotContain("room");
+    }
+
+    @Test
+    void aListThatIsOlderThanAJoinDoesNotEndTheRoom() {
+        client.start();
+        client.nodes.onListing = () -> {
+            client.nodes.onListing = () -> {};
+            directory.join(client.addInvitation("room"));
+        };
+
+        hint();
+
+        assertThat(names(directory.rooms())).containsExactly("room");
+        assertThat(client.listener.events).isEmpty();
+    }
+
+    @Test
+    void aRoomThatTheNodeHasRefusedIsJoinedAgain() {
+        RoomId id = client.addJoined("room");
+        client.start();
+        JoinedRoom first = directory.join(id);
+
+        first.close(new ProblemException(403, "forbidden", "Refused."));
+        hint();
+
+        assertThat(directory.rooms()).doesNotContain(first).hasSize(1);
+        assertThat(directory.join(id).messages().isGranted()).isTrue();
+        assertThat(client.listener.events).containsExactly("broken room");
+    }
+
+    @Test
+    void aHintThatWasMissedWithALinkIsMadeUpFor() {
+        client.start();
+        client.addJoined("room");
+
+        client.nodes.link().close();
+        runtime.runReady();
+
+        assertThat(names(directory.rooms())).containsExactly("room");
+    }
+}

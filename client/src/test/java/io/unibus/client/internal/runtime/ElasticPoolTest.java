@@ -1,0 +1,97 @@
+package io.unibus.client.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Uses real threads, and a timer that ticks when the test says so. */
+@Timeout(60)
+final class ElasticPoolTest {
+    private final Queue<Runnable> due = new ConcurrentLinkedQueue<>();
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1) {
+        @Override
+        public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            due.add(task);
+            return super.schedule(() -> {}, 0, unit);
+        }
+    };
+    private final ElasticPool pool = new ElasticPool("test", 2, 8, timer);
+    private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    private final Semaphore begun = new Semaphore(0);
+    private final Semaphore mayEnd = new Semaphore(0);
+    private final Semaphore ended = new Semaphore(0);
+
+    @AfterEach
+    void end() throws InterruptedException {
+        pool.shutDown(true);
+        timer.shutdownNow();
+        for (Thread thread : threads) {
+            thread.join();
+        }
+    }
+
+    private void addBlockingTasks(int count) {
+        for (int i = 0; i < count; i++) {
+            pool.execute(() -> {
+                threads.add(Thread.currentThread());
+                begun.release();
+                try {
+                    mayEnd.acquire();
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+                ended.release();
+            });
+        }
+    }
+
+    private void tick() {
+        Optional.ofNullable(due.poll()).ifPresent(Runnable::run);
+    }
+
+    @Test
+    void aBurstRunsOnTheUsualThreads() throws InterruptedException {
+        addBlockingTasks(100);
+        mayEnd.release(100);
+        ended.acquire(100);
+
+        assertThat(threads).hasSize(2).allMatch(Thread::isDaemon);
+    }
+
+    @Test
+    void blockedThreadsAreDoubledUpToTheSecondLimit() throws InterruptedException {
+        addBlockingTasks(20);
+        begun.acquire(2);
+        tick();
+        begun.acquire(2);
+        tick();
+        begun.acquire(4);
+        tick();
+        mayEnd.release(20);
+        ended.acquire(20);
+
+        assertThat(threads).hasSize(8);
+    }
+
+    @Test
+    void aShutdownFinishesTheTasksThatWaitAndDiscardsLaterOnes() throws InterruptedException {
+        addBlockingTasks(5);
+        pool.shutDown(false);
+        addBlockingTasks(5);
+        mayEnd.release(10);
+        pool.awaitEnd(Long.MAX_VALUE);
+
+        assertThat(ended.availablePermits()).isEqualTo(5);
+    }
+}
