@@ -215,7 +215,10 @@ public final class BusSession implements AutoCloseable {
             return;
         }
         if (!current.flush()) {
-            maintenance.request(); // the server is slow, or the link is lost
+            if (!current.isOpen()) {
+                lose(current); // in this run, whose success would reset the backoff
+            }
+            maintenance.request();
             return;
         }
         if (enterConnected()) {

@@ -226,4 +226,17 @@ final class BusSessionTest {
 
         assertThat(nodes.links).hasSize(2).noneMatch(RecordingLink::isOpen);
     }
+
+    @Test
+    void linksThatAreLostAtOnceAreTriedWithBackoffAndNotReported() {
+        session.open(hints);
+        nodes.onLogin = link -> link.isLostAtFlush.set(true);
+
+        nodes.link().close();
+        runtime.pass(Duration.ofMinutes(1));
+
+        assertThat(nodes.logins).hasValueBetween(20, 60);
+        assertThat(listener.events).hasSize(2);
+        assertThat(session.link()).isEmpty();
+    }
 }
