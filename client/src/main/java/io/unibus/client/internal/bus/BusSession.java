@@ -187,10 +187,12 @@ public final class BusSession implements AutoCloseable {
 
     private void noteFailure(IOException failure) {
         ClientException explained = nodes.explain(failure);
+        ClientException unreachable = nodes.unreachable(failure);
         synchronized (this) {
             if (state == State.STARTING) {
-                startFailure = Optional.of(explained);
                 refusedLogins = explained instanceof UnreachableException ? 0 : refusedLogins + 1;
+                boolean isUncertain = explained instanceof RevokedException && refusedLogins < MOST_REFUSED_LOGINS;
+                startFailure = Optional.of(isUncertain ? unreachable : explained);
             }
         }
     }

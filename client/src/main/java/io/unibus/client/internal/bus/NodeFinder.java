@@ -69,11 +69,14 @@ public final class NodeFinder {
                 return untrusted.get();
             }
         }
-        return failure instanceof AuthenticationException
-                ? new RevokedException(self, failure)
-                : new UnreachableException(
-                        "cannot connect to the bus at " + buses("") + " (" + failure.getMessage()
-                                + "): check that it can be reached from here, as " + control.preferred() + " can",
-                        failure);
+        return failure instanceof AuthenticationException ? new RevokedException(self, failure) : unreachable(failure);
+    }
+
+    /** Returns the failure of a client that has not reached the bus. */
+    UnreachableException unreachable(IOException failure) {
+        return new UnreachableException(
+                "cannot connect to the bus at " + buses("") + " (" + failure.getMessage()
+                        + "): check that it can be reached from here, as " + control.preferred() + " can",
+                failure);
     }
 }

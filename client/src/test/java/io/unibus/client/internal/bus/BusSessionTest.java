@@ -239,4 +239,12 @@ final class BusSessionTest {
         assertThat(listener.events).hasSize(2);
         assertThat(session.link()).isEmpty();
     }
+
+    @Test
+    void oneRefusalAtTheEndOfTheStartIsNoRevocation() {
+        nodes.loginFailures.add(NO_SERVER);
+        nodes.onNodes = () -> nodes.loginFailures.add(runtime.elapsed().toSeconds() < 10 ? NO_SERVER : REFUSED);
+
+        assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> session.open(hints));
+    }
 }
