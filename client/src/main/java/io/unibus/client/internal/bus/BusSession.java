@@ -223,8 +223,9 @@ public final class BusSession implements AutoCloseable {
             maintenance.request();
             return;
         }
-        if (enterConnected()) {
-            listener.onConnected(current.server());
+        if (isConnecting()) {
+            listener.onConnected(current.server()); // first, since the new state ends the wait in open
+            enterConnected();
         }
         for (String subject : unanswered) {
             Subscribed answered = subscribed.get(subject);
@@ -236,10 +237,12 @@ public final class BusSession implements AutoCloseable {
         unanswered.clear();
     }
 
-    private synchronized boolean enterConnected() {
-        boolean isNew = state == State.STARTING || state == State.RECONNECTING;
-        state = isNew ? State.CONNECTED : state;
-        return isNew;
+    private synchronized boolean isConnecting() {
+        return state == State.STARTING || state == State.RECONNECTING;
+    }
+
+    private synchronized void enterConnected() {
+        state = isConnecting() ? State.CONNECTED : state;
     }
 
     /** Asks a node over HTTP for the current nodes, and so whether this identity is refused for good, which the bus does not say. */

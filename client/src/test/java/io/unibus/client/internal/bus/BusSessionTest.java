@@ -247,4 +247,14 @@ final class BusSessionTest {
 
         assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> session.open(hints));
     }
+
+    @Test
+    void theListenerHearsOfTheFirstLinkBeforeTheStartIsOver() {
+        List<Boolean> wasOver = new ArrayList<>();
+        listener.onEvent = () -> wasOver.add(session.link().isPresent());
+
+        session.open(hints);
+
+        assertThat(wasOver).containsExactly(false);
+    }
 }
