@@ -69,8 +69,18 @@ public final class MessageDispatcher {
         }
     }
 
+    /** Runs a handler that takes no message, and reports what it throws. */
+    public void run(Runnable handler) {
+        running.incrementAndGet();
+        try {
+            boolean unused = call(handler);
+        } finally {
+            running.decrementAndGet();
+        }
+    }
+
     /** Runs a handler, reports what it throws, and returns whether it has thrown nothing. */
-    public boolean call(Runnable handler) {
+    private boolean call(Runnable handler) {
         Optional<Throwable> failure = ClientFailures.thrownBy(handler);
         boolean unused = Thread.interrupted(); // an interrupt of this handler does not concern the next message
         failure.ifPresent(reports::handlerFailed);

@@ -21,8 +21,6 @@ import io.unibus.client.internal.state.RoomMemory;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -162,14 +160,12 @@ public final class ClientEngine {
         boolean interrupted = Thread.interrupted(); // an interrupt must not keep the client from closing everything
         try {
             List<JoinedRoom> rooms = directory.stop();
-            Deque<JoinedRoom> busy = new ArrayDeque<>(rooms);
-            waitQuietly(() -> ended.isCompletedExceptionally() || areAll(busy, RoomLane::isQuiet), DRAIN_LIMIT);
+            waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), DRAIN_LIMIT);
             interrupted |= Thread.interrupted();
             session.close();
             rooms.forEach(room -> room.close(new ClientClosedException("the client was closed")));
             sender.close();
-            Deque<JoinedRoom> unfinished = new ArrayDeque<>(rooms);
-            waitQuietly(() -> areAll(unfinished, lane -> !lane.inbox().isRunning()), END_LIMIT);
+            waitQuietly(() -> areAll(rooms, lane -> !lane.inbox().isRunning()), END_LIMIT);
             interrupted |= Thread.interrupted();
             runtime.shutDown(END_LIMIT);
             interrupted |= Thread.interrupted();
@@ -185,12 +181,13 @@ public final class ClientEngine {
         }
     }
 
-    /** Removes the rooms at the front for which a test holds, and returns whether none is left. */
-    private static boolean areAll(Deque<JoinedRoom> rooms, Predicate<RoomLane> test) {
-        while (!rooms.isEmpty() && test.test(rooms.element().messages())) {
-            rooms.remove();
-        }
-        return rooms.isEmpty();
+    /** Returns whether all handlers have returned, and after that all is sent: a handler may publish in any room. */
+    private static boolean isDrained(List<JoinedRoom> rooms) {
+        return areAll(rooms, lane -> !lane.dispatcher().isHandling()) && areAll(rooms, RoomLane::hasSentAll);
+    }
+
+    private static boolean areAll(List<JoinedRoom> rooms, Predicate<RoomLane> test) {
+        return rooms.stream().map(JoinedRoom::messages).allMatch(test);
     }
 
     private void waitQuietly(BooleanSupplier condition, Duration limit) {

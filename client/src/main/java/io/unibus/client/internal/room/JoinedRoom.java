@@ -87,7 +87,7 @@ public final class JoinedRoom {
 
     /** Calls a handler of the program between two messages. */
     void runHandler(Runnable handler) {
-        messages.inbox().add(() -> messages.dispatcher().call(handler));
+        messages.inbox().add(() -> messages.dispatcher().run(handler));
     }
 
     /** Handles the epoch that a node lists for this room. If it is news, nothing is sealed until the chain is fetched. */

@@ -147,9 +147,9 @@ public final class RoomLane implements GrantedSubject {
         client.sender().wake(output);
     }
 
-    /** Returns whether no handler runs, and no message waits that could still be sent. */
-    boolean isQuiet() {
-        return !dispatcher.isHandling() && (closed.get() || outbox.isEmpty());
+    /** Returns whether no message waits that could still be sent. */
+    boolean hasSentAll() {
+        return closed.get() || outbox.isEmpty();
     }
 
     /** Returns whether a frame has arrived since the last call. */
