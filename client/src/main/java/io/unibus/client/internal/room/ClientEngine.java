@@ -165,7 +165,10 @@ public final class ClientEngine {
             session.close();
             rooms.forEach(room -> room.close(new ClientClosedException("the client was closed")));
             sender.close();
-            waitQuietly(() -> areAll(rooms, lane -> !lane.inbox().isRunning()), END_LIMIT);
+            waitQuietly(
+                    () -> sender.isClosed()
+                            && areAll(rooms, lane -> !lane.inbox().isRunning()),
+                    END_LIMIT);
             interrupted |= Thread.interrupted();
             runtime.shutDown(END_LIMIT);
             interrupted |= Thread.interrupted();

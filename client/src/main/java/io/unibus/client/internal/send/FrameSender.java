@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
@@ -41,6 +42,7 @@ public final class FrameSender implements AutoCloseable {
     private final ClientRuntime runtime;
     private final TaskQueue tasks;
     private final Set<FrameSource> awake = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean closed = new AtomicBoolean();
     private final List<SentFrame> unconfirmed = new ArrayList<>();
 
     /** The link that all unconfirmed frames were sent on. */
@@ -158,5 +160,11 @@ public final class FrameSender implements AutoCloseable {
     @Override
     public void close() {
         tasks.add(this::giveBack);
+        tasks.add(() -> closed.set(true));
+    }
+
+    /** Returns whether the work of {@link #close} is done, and all work before it. */
+    public boolean isClosed() {
+        return closed.get();
     }
 }

@@ -7,15 +7,20 @@ import io.unibus.client.ClientClosedException;
 import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.bus.BusMessage;
 import io.unibus.client.internal.runtime.ManualRuntime;
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Logger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -209,5 +214,24 @@ final class ClientEngineTest {
 
         assertThat(Thread.interrupted()).isTrue();
         assertThat(client.releases).hasValue(1);
+    }
+
+    @Test
+    void aFaultLeavesNoReceiptOpenBehindOtherWorkOfTheSender() {
+        RoomId stored = client.addJoinedWithHistory("stored");
+        List<RoomId> others = IntStream.range(0, 100)
+                .mapToObj(i -> client.addJoined("other" + i))
+                .toList();
+        start();
+        CompletableFuture<Receipt> receipt = client.publish(stored, "a");
+        runtime.runReady();
+        BusMessage sent = client.nodes.link().published.get(0);
+        var unused = others.stream().map(other -> client.publish(other, "b")).toList();
+        BusLink.Events events = client.nodes.link().events();
+        events.arrived(new BusMessage(BusSubjects.logged(stored), sent.id(), 1, Optional.empty(), sent.bytes()));
+
+        events.failed(new UnreachableException("any fault"));
+
+        assertThat(receipt).isCompleted();
     }
 }
