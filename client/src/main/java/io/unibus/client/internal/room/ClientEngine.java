@@ -23,6 +23,7 @@ import io.unibus.protocol.Endpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -94,9 +95,23 @@ public final class ClientEngine {
             session.open(new HintSubject(BusSubjects.hints(setup.signer().endpoint())));
             directory.start();
             patrol.start();
+            requireNoFault();
         } catch (RuntimeException | Error e) {
             close();
+            requireNoFault(); // which says more than the wait that it has ended
             throw e;
+        }
+    }
+
+    /** Throws the fault with which a task has ended the client, if one has. */
+    private void requireNoFault() {
+        try {
+            boolean unused = ended.getNow(true);
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException fault ? fault : e;
         }
     }
 

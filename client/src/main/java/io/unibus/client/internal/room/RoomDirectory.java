@@ -62,7 +62,7 @@ public final class RoomDirectory {
     public void start() {
         if (opensAll) {
             update();
-            boolean unused = client.runtime().await(() -> examinations.get() == 0, OPENING_LIMIT);
+            boolean unused = client.runtime().await(() -> examinations.get() == 0 || table.isStopped(), OPENING_LIMIT);
         }
     }
 
@@ -96,7 +96,8 @@ public final class RoomDirectory {
      */
     public JoinedRoom join(RoomId id) {
         while (true) {
-            BooleanSupplier isFree = () -> !(table.entry(id).orElse(null) instanceof RoomTable.Entry.Claimed);
+            BooleanSupplier isFree =
+                    () -> table.isStopped() || !(table.entry(id).orElse(null) instanceof RoomTable.Entry.Claimed);
             if (!client.runtime().await(isFree, OPENING_LIMIT)) {
                 throw new UnreachableException("room " + id + " is still being verified: try again");
             }
@@ -108,6 +109,9 @@ public final class RoomDirectory {
                 if (!joined.room().isClosed()) {
                     return joined.room();
                 }
+            }
+            if (table.isStopped()) {
+                throw new ClientClosedException("the client was closed");
             }
             Optional<RoomTable.Claim> claim = table.claim(id, entry);
             if (claim.isPresent()) {
@@ -294,6 +298,7 @@ public final class RoomDirectory {
     public List<JoinedRoom> stop() {
         List<JoinedRoom> rooms = table.stop();
         rooms.forEach(room -> room.messages().dispatcher().stop());
+        client.runtime().signal();
         return rooms;
     }
 }

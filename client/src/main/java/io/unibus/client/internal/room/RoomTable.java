@@ -110,6 +110,10 @@ final class RoomTable {
         return removed;
     }
 
+    synchronized boolean isStopped() {
+        return stopped;
+    }
+
     /** Takes no further rooms, and returns those that it has. */
     synchronized List<JoinedRoom> stop() {
         stopped = true;

@@ -2,6 +2,7 @@ package io.unibus.client.internal.room;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.Receipt;
@@ -233,5 +234,32 @@ final class ClientEngineTest {
         events.failed(new UnreachableException("any fault"));
 
         assertThat(receipt).isCompleted();
+    }
+
+    @Test
+    void aFaultOfTheFirstLoginIsThrownByTheStart() {
+        Error fault = new NoSuchMethodError("of an old library");
+        client.nodes.onLogin = link -> raise(fault);
+
+        assertThatThrownBy(client::start).isSameAs(fault);
+    }
+
+    @Test
+    void aFaultWhileRoomsAreOpenedIsThrownByTheStart() {
+        RuntimeException fault = new IllegalStateException("a bug");
+        client.onVerification = () -> raise(fault);
+
+        assertThatThrownBy(client::start).isSameAs(fault);
+        assertThatExceptionOfType(ClientClosedException.class).isThrownBy(() -> client.directory.join(room));
+        assertThat(runtime.elapsed()).isZero();
+    }
+
+    @Test
+    void aClosedClientJoinsNoRoom() {
+        start();
+        client.engine.close();
+
+        assertThatExceptionOfType(ClientClosedException.class).isThrownBy(() -> client.directory.join(room));
+        assertThat(client.verifications).hasValue(1);
     }
 }
