@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -44,6 +45,7 @@ public final class RoomDirectory {
     private final Set<Endpoint> inviters = new CopyOnWriteArraySet<>();
     private final SerialTask updating;
     private final AtomicInteger examinations = new AtomicInteger();
+    private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
 
     /** The rooms that were listed while a thread had claimed them, which may have missed that change. */
     private final Set<RoomId> listedMeanwhile = ConcurrentHashMap.newKeySet();
@@ -259,8 +261,11 @@ public final class RoomDirectory {
         } else if (ClientFailures.isOfCircumstances(reason)) {
             release(claim, claim.before());
             ClientFailures.logUnchecked(listed.roomId(), reason);
-            if (ClientFailures.isTransient(reason)) {
-                client.runtime().schedule(RETRY_DELAY, this::requestUpdate);
+            if (ClientFailures.isTransient(reason) && isRetryScheduled.compareAndSet(false, true)) {
+                client.runtime().schedule(RETRY_DELAY, () -> {
+                    isRetryScheduled.set(false);
+                    requestUpdate();
+                });
             }
         } else {
             release(claim, Optional.of(new RoomTable.Entry.Broken()));

@@ -172,4 +172,20 @@ final class RoomDirectoryTest {
 
         assertThat(names(directory.rooms())).containsExactly("room");
     }
+
+    @Test
+    void roomsThatCannotBeOpenedAreTriedTogetherEveryTwoSeconds() {
+        client.addJoined("first");
+        client.addJoined("second");
+        client.onVerification = RoomDirectoryTest::findNoNode;
+        client.start();
+
+        runtime.pass(Duration.ofSeconds(10));
+        assertThat(client.nodes.listings).hasValue(6);
+
+        client.onVerification = () -> {};
+        runtime.pass(Duration.ofSeconds(2));
+        assertThat(directory.rooms()).hasSize(2);
+        assertThat(client.listener.events).isEmpty();
+    }
 }
