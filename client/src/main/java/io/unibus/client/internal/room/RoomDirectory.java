@@ -47,7 +47,7 @@ public final class RoomDirectory {
     private final AtomicInteger examinations = new AtomicInteger();
     private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
 
-    /** The rooms that were listed while a thread had claimed them, which may have missed that change. */
+    /** The rooms that a thread had claimed while a list came, so that it may have missed a change. */
     private final Set<RoomId> listedMeanwhile = ConcurrentHashMap.newKeySet();
 
     /** @param opensAll false to open only the rooms that are named with {@link #join} */
@@ -180,6 +180,7 @@ public final class RoomDirectory {
         List<MemberRoom> listed = client.control().roomsOf(self);
         Set<RoomId> ids = listed.stream().map(MemberRoom::roomId).collect(Collectors.toSet());
         table.remove(room -> !ids.contains(room), time).forEach(this::ended);
+        table.known().stream().filter(room -> !ids.contains(room)).forEach(this::updateOnceReleased);
         Set<RoomId> joined = opensAll ? client.memory().joined() : Set.of();
         for (MemberRoom room : listed) {
             listedMeanwhile.add(room.roomId()); // first, or the claim could end between the look and this note
@@ -195,6 +196,14 @@ public final class RoomDirectory {
             } else if (entry.map(known -> isWorthALook(known, room, wasJoined)).orElse(opensAll)) {
                 table.claim(room.roomId(), entry).ifPresent(claim -> examineSoon(claim, room, wasJoined));
             }
+        }
+    }
+
+    /** Schedules another update for a room that is claimed or newer than the list, which therefore could not end it. */
+    private void updateOnceReleased(RoomId room) {
+        listedMeanwhile.add(room);
+        if (!(table.entry(room).orElse(null) instanceof RoomTable.Entry.Claimed) && listedMeanwhile.remove(room)) {
+            requestUpdate();
         }
     }
 

@@ -56,6 +56,10 @@ final class RoomTable {
         return Optional.ofNullable(entries.get(room));
     }
 
+    synchronized List<RoomId> known() {
+        return List.copyOf(entries.keySet());
+    }
+
     synchronized List<JoinedRoom> joined() {
         return entries.values().stream()
                 .flatMap(entry -> entry instanceof Entry.Joined joined ? Stream.of(joined.room()) : Stream.empty())

@@ -188,4 +188,19 @@ final class RoomDirectoryTest {
         assertThat(directory.rooms()).hasSize(2);
         assertThat(client.listener.events).isEmpty();
     }
+
+    @Test
+    void aRoomThatIsGoneWhileItIsOpenedEndsAtOnce() {
+        client.start();
+        client.addJoined("room");
+        client.onVerification = () -> {
+            client.nodes.rooms.clear();
+            hint();
+        };
+
+        hint();
+
+        assertThat(directory.rooms()).isEmpty();
+        assertThat(client.listener.events).containsExactly("left room");
+    }
 }
