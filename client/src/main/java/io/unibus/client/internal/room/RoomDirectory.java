@@ -193,7 +193,8 @@ public final class RoomDirectory {
             if (entry.orElse(null) instanceof RoomTable.Entry.Joined open
                     && !open.room().isClosed()) {
                 open.room().listedWith(room.epoch());
-            } else if (entry.map(known -> isWorthALook(known, room, wasJoined)).orElse(opensAll)) {
+            } else if (entry.map(known -> isWorthALook(known, room, wasJoined, time))
+                    .orElse(opensAll)) {
                 table.claim(room.roomId(), entry).ifPresent(claim -> examineSoon(claim, room, wasJoined));
             }
         }
@@ -207,7 +208,10 @@ public final class RoomDirectory {
         }
     }
 
-    private boolean isWorthALook(RoomTable.Entry entry, MemberRoom listed, boolean wasJoined) {
+    private boolean isWorthALook(RoomTable.Entry entry, MemberRoom listed, boolean wasJoined, long listedAt) {
+        if (entry instanceof RoomTable.Entry.Left left) {
+            return opensAll && left.since() <= listedAt;
+        }
         if (entry instanceof RoomTable.Entry.Joined closed) {
             return closed.room()
                     .closeReason()
@@ -285,7 +289,7 @@ public final class RoomDirectory {
     /** Ends a room that this identity has left. */
     public void end(RoomId id) {
         client.memory().leave(id);
-        table.remove(id::equals, Long.MAX_VALUE).forEach(this::ended);
+        table.leave(id).forEach(this::ended);
     }
 
     private void ended(JoinedRoom room) {

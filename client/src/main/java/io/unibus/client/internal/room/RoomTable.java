@@ -31,6 +31,9 @@ final class RoomTable {
         /** The room has no chain. It is looked at again when the node lists it in another way. */
         record NotAdopted(MemberRoom listed) implements Entry {}
 
+        /** @param since the value of {@link #time} when this client left it; an older list may still have it */
+        record Left(long since) implements Entry {}
+
         /** The room differs from what its owners signed. */
         record Broken() implements Entry {}
     }
@@ -44,12 +47,12 @@ final class RoomTable {
 
     private final Map<RoomId, Entry> entries = new LinkedHashMap<>();
     private final List<Consumer<JoinedRoom>> handlers = new ArrayList<>();
-    private long joins;
+    private long time;
     private boolean stopped;
 
-    /** Returns a number that grows with each room that is joined. */
+    /** Returns a number that grows with each room that is joined or left. */
     synchronized long time() {
-        return joins;
+        return time;
     }
 
     synchronized Optional<Entry> entry(RoomId room) {
@@ -93,7 +96,7 @@ final class RoomTable {
             entries.remove(claim.room());
             return Optional.empty();
         }
-        entries.put(claim.room(), new Entry.Joined(room, ++joins));
+        entries.put(claim.room(), new Entry.Joined(room, ++time));
         return Optional.of(List.copyOf(handlers));
     }
 
@@ -111,6 +114,13 @@ final class RoomTable {
                         && (each.getValue() instanceof Entry.Joined joined
                                 ? joined.since() <= time && removed.add(joined.room())
                                 : !(each.getValue() instanceof Entry.Claimed)));
+        return removed;
+    }
+
+    /** Notes that this client has left a room, and returns it if it was joined. */
+    synchronized List<JoinedRoom> leave(RoomId room) {
+        List<JoinedRoom> removed = remove(room::equals, time);
+        entries.putIfAbsent(room, new Entry.Left(++time));
         return removed;
     }
 

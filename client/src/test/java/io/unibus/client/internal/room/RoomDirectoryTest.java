@@ -203,4 +203,21 @@ final class RoomDirectoryTest {
         assertThat(directory.rooms()).isEmpty();
         assertThat(client.listener.events).containsExactly("left room");
     }
+
+    @Test
+    void aListThatIsOlderThanALeaveDoesNotBringTheRoomBack() {
+        RoomId id = client.addJoined("room");
+        client.start();
+        client.nodes.onListing = () -> {
+            client.nodes.onListing = () -> {};
+            client.nodes.rooms.clear();
+            directory.end(id);
+        };
+        hint();
+        assertThat(client.listener.events).containsExactly("left room");
+
+        client.addInvitation("room");
+        hint();
+        assertThat(client.listener.events).containsExactly("left room", "invited room");
+    }
 }
