@@ -5,6 +5,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.RoomForkedException;
 import io.unibus.client.RoomInvitation;
+import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.runtime.ClientFailures;
@@ -295,7 +296,11 @@ public final class RoomDirectory {
     private void ended(JoinedRoom room) {
         RoomId id = room.ref().roomId();
         room.close(new ClientClosedException(reasonOfEnd(id)));
-        client.memory().leave(id);
+        try {
+            client.memory().leave(id);
+        } catch (StateDirectoryException e) { // as on a full disk; the other rooms must end all the same
+            ClientLog.warn("the end of room {0} is not stored: {1}", id, e.getMessage());
+        }
         client.listener().onRoomLeft(id);
     }
 

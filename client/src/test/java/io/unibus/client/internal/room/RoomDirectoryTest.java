@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.unibus.client.ProblemException;
+import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.runtime.ManualRuntime;
 import io.unibus.protocol.RoomId;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -219,5 +221,22 @@ final class RoomDirectoryTest {
         client.addInvitation("room");
         hint();
         assertThat(client.listener.events).containsExactly("left room", "invited room");
+    }
+
+    @Test
+    void roomsEndAlthoughThatCannotBeStored() {
+        client.addJoined("first");
+        client.addJoined("second");
+        client.start();
+        List<JoinedRoom> rooms = directory.rooms();
+        client.onForgetting = () -> {
+            throw new StateDirectoryException("cannot write", new IOException("no space left"));
+        };
+
+        client.nodes.rooms.clear();
+        hint();
+
+        assertThat(rooms).hasSize(2).allMatch(JoinedRoom::isClosed);
+        assertThat(client.listener.events).containsExactly("left first", "left second");
     }
 }
