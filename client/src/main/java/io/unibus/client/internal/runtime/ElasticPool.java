@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * A pool that starts a thread only when none is idle, up to its usual size. Beyond that, tasks wait. If they wait while no
  * task ends, the threads are blocked, and the pool doubles up to a second limit: so some slow handlers do not stop all
- * rooms. Discards tasks after its shutdown. Thread-safe.
+ * rooms. It shrinks when they have returned. Discards tasks after its shutdown. Thread-safe.
  */
 final class ElasticPool implements Executor {
     private static final int IDLE_SECONDS = 30;
@@ -76,9 +76,11 @@ final class ElasticPool implements Executor {
             threads.setMaximumPoolSize(size);
             threads.setCorePoolSize(size); // starts threads for the tasks that wait
             threads.setCorePoolSize(1);
+        } else if (waiting.isEmpty() && threads.getActiveCount() < usual) {
+            threads.setMaximumPoolSize(usual); // ends the idle threads beyond it
         }
         watched.set(false);
-        if (!waiting.isEmpty() && watched.compareAndSet(false, true)) {
+        if ((!waiting.isEmpty() || threads.getMaximumPoolSize() > usual) && watched.compareAndSet(false, true)) {
             watch();
         }
     }

@@ -94,4 +94,22 @@ final class ElasticPoolTest {
 
         assertThat(ended.availablePermits()).isEqualTo(5);
     }
+
+    @Test
+    void thePoolShrinksWhenTheBlockedTasksHaveEnded() throws InterruptedException {
+        addBlockingTasks(4);
+        tick();
+        begun.acquire(4);
+        tick();
+        mayEnd.release(4);
+        ended.acquire(4);
+
+        long deadline =
+                System.nanoTime() + TimeUnit.SECONDS.toNanos(10); // idle threads would end by themselves after 30 s
+        while (threads.stream().filter(Thread::isAlive).count() > 2) {
+            assertThat(deadline - System.nanoTime()).isPositive();
+            tick();
+            Thread.yield();
+        }
+    }
 }
