@@ -241,7 +241,7 @@ final class BusSessionTest {
     }
 
     @Test
-    void oneRefusalAtTheEndOfTheStartIsNoRevocation() {
+    void aFewRefusalsAtTheEndOfTheStartAreNoRevocation() {
         nodes.loginFailures.add(NO_SERVER);
         nodes.onNodes = () -> nodes.loginFailures.add(runtime.elapsed().toSeconds() < 10 ? NO_SERVER : REFUSED);
 

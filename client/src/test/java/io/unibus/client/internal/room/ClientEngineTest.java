@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -261,5 +262,50 @@ final class ClientEngineTest {
 
         assertThatExceptionOfType(ClientClosedException.class).isThrownBy(() -> client.directory.join(room));
         assertThat(client.verifications).hasValue(1);
+    }
+
+    @Test
+    void closingSendsWhatARunningHandlerPublishesInAnotherRoom() {
+        RoomId other = client.addJoined("other");
+        start();
+
+        closeDuringHandler(handler -> {
+            client.subscribe(other, text -> handler.run());
+            client.nodes.link().deliver("other", "a");
+        });
+
+        assertThat(client.nodes.link().texts()).containsExactly("reply");
+    }
+
+    @Test
+    void closingWaitsForAHandlerOfRooms() {
+        start();
+
+        closeDuringHandler(handler -> client.directory.onRoom(joined -> handler.run()));
+
+        assertThat(client.nodes.link().texts()).containsExactly("reply");
+    }
+
+    /** Closes while a handler runs that replies after 3 s. Its thread and that of the test take turns with the runtime. */
+    private void closeDuringHandler(Consumer<Runnable> call) {
+        CompletableFuture<Boolean> begun = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayReply = new CompletableFuture<>();
+        call.accept(() -> {
+            begun.complete(true);
+            mayReply.join();
+            var unused = client.publish(room, "reply");
+        });
+        CompletableFuture<Boolean> returned = CompletableFuture.supplyAsync(
+                () -> runtime.await(begun::isDone, Duration.ZERO), task -> new Thread(task).start());
+        assertThat(begun).succeedsWithin(Duration.ofSeconds(30));
+        runtime.schedule(Duration.ofSeconds(3), () -> {
+            mayReply.complete(true);
+            returned.join();
+        });
+
+        client.engine.close();
+
+        mayReply.complete(true);
+        assertThat(returned).succeedsWithin(Duration.ofSeconds(30));
     }
 }

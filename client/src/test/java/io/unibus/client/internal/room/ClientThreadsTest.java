@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 final class ClientThreadsTest {
     private final Set<Thread> before = Thread.getAllStackTraces().keySet();
     private final ScriptedClient client = new ScriptedClient(new ThreadRuntime(Optional.empty()), true);
-    private final Semaphore hasBegun = new Semaphore(0);
     private final Semaphore mayReturn = new Semaphore(0);
 
     private List<Thread> threads() {
@@ -76,41 +75,5 @@ final class ClientThreadsTest {
         begun.await();
 
         assertThat(client.publish(rooms.get(0), "b")).succeedsWithin(Duration.ofSeconds(30));
-    }
-
-    @Test
-    void closingSendsWhatARunningHandlerPublishesInAnotherRoom() throws InterruptedException {
-        List<RoomId> rooms = startWithRooms(2);
-        client.subscribe(rooms.get(1), text -> replyWhileClosing(rooms.get(0)));
-        client.nodes.link().deliver(rooms.get(1).value(), "a");
-
-        closeAndExpectReply();
-    }
-
-    @Test
-    void closingWaitsForAHandlerOfRooms() throws InterruptedException {
-        List<RoomId> rooms = startWithRooms(1);
-        client.directory.onRoom(room -> replyWhileClosing(rooms.get(0)));
-
-        closeAndExpectReply();
-    }
-
-    private void replyWhileClosing(RoomId room) {
-        hasBegun.release();
-        mayReturn.acquireUninterruptibly();
-        var unused = client.publish(room, "reply");
-    }
-
-    private void closeAndExpectReply() throws InterruptedException {
-        hasBegun.acquire();
-        Thread closer = new Thread(client.engine::close);
-        closer.start();
-        while (closer.isAlive() && closer.getState() != Thread.State.TIMED_WAITING) {
-            Thread.yield();
-        }
-        mayReturn.release();
-        closer.join();
-
-        assertThat(client.nodes.link().texts()).containsExactly("reply");
     }
 }
