@@ -15,7 +15,7 @@ public final class FakeCodec implements RoomCodec {
     public int decoded;
     public boolean detectsDuplicates = true;
 
-    /** Whether a frame needs an answer that no node gives. */
+    /** True if a frame needs an answer that no node gives. */
     public boolean isNodeAway;
 
     /** The number of frames that cannot be sealed from now on. */

@@ -31,7 +31,7 @@ public final class ManualRuntime implements ClientRuntime {
     private Duration clockError = Duration.ZERO;
     private boolean isShutDown;
 
-    /** Whether the executors throw, as that of a program can. */
+    /** True if the executors throw, as that of a program can. */
     public boolean rejects;
 
     /** Runs tasks until none is ready. No time passes. */
