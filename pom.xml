@@ -293,6 +293,8 @@
           <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
+            <!-- Tests are compiled and run on the class path: they share packages with the test jars of other modules. -->
+            <useModulePath>false</useModulePath>
             <compilerArgs>
               <!-- "processing" and "classfile" report on annotations of other people's classes. -->
               <arg>-Xlint:all,-processing,-classfile,-serial</arg>
@@ -325,6 +327,7 @@
             <argLine>@{coverage.jvm.arguments} ${test.jvm.arguments} ${test.jit.arguments}</argLine>
             <excludedGroups>${excluded.unit.tests}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <useModulePath>false</useModulePath>
           </configuration>
         </plugin>
         <plugin>
@@ -335,6 +338,7 @@
             <argLine>${test.jvm.arguments} ${test.jit.arguments}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <useModulePath>false</useModulePath>
           </configuration>
           <executions>
             <execution>

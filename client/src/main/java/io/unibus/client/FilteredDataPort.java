@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * A jnats connection that removes malformed message headers, see {@link MessageHeaderFilter}, and checks the host name in
  * the server's certificate, which jnats does not. Public because jnats creates it by its class name.
  */
+@SuppressWarnings("exports") // only jnats uses it
 public final class FilteredDataPort extends SocketDataPort {
     private final MessageHeaderFilter filter = new MessageHeaderFilter();
     private @Nullable Options options;

@@ -1,0 +1,11 @@
+/** The client library of unibus. A program on the module path needs only {@code requires io.unibus.client}. */
+@SuppressWarnings("requires-automatic") // jnats has no module descriptor
+module io.unibus.client {
+    requires transitive io.unibus.protocol;
+    requires io.nats.jnats;
+    requires java.net.http;
+    requires jdk.security.auth;
+    requires org.bouncycastle.lts.prov;
+
+    exports io.unibus.client;
+}

@@ -1,0 +1,12 @@
+/** The identifiers, records and signed formats that peers and nodes of unibus share. */
+@SuppressWarnings("requires-automatic") // structured-fields has no module descriptor
+module io.unibus.protocol {
+    requires com.fasterxml.jackson.core;
+    requires org.bouncycastle.lts.prov;
+    requires structured.fields;
+    requires static transitive org.jspecify;
+
+    exports io.unibus.protocol;
+    exports io.unibus.protocol.chain;
+    exports io.unibus.protocol.frame;
+}
