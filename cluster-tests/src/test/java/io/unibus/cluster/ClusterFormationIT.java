@@ -55,6 +55,7 @@ final class ClusterFormationIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNewClusterWaitsForItsThirdNodeAndSaysSo() {
         Cluster cluster = scenario.aCluster().withNodes(3).prepare();
         cluster.node(1).start();

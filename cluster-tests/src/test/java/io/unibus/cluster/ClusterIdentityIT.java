@@ -213,6 +213,7 @@ final class ClusterIdentityIT {
 
     /** nats-server deletes its copies of all buckets when it is started under a name that has none. */
     @Test
+    @Tag("exhaustive")
     void nodesDoNotStartUnderNewNames() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         serveSomething(cluster);

@@ -49,6 +49,7 @@ final class ClusterScriptIT {
 
     /** Two nodes of a new cluster would wait for the third for ever. */
     @Test
+    @Tag("exhaustive")
     void nothingIsLeftRunningWhenOneNodeCannotStart() throws IOException {
         Files.createDirectories(data(2).getParent());
         Files.writeString(data(2), "no directory");

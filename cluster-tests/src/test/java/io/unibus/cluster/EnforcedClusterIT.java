@@ -249,6 +249,7 @@ final class EnforcedClusterIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void revocationDuringAGapOfTheViewAndRightAfterItClosesConnections() {
         cluster = begin(scenario.aCluster().withPartitions());
         Identity duringGap = newUser(1);
@@ -332,6 +333,7 @@ final class EnforcedClusterIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void whileTheJavaProcessIsPausedNobodyNewGetsInAndAllComeBackByThemselves() {
         useSharedCluster();
         Identity user = newUser(1);

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Tests that histories of rooms get more replicas when the buckets do, and can be read and written when a node is lost.
  */
-@Tag("long")
+@Tag("exhaustive")
 @Tag("alone")
 final class HistoryGrowthIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);

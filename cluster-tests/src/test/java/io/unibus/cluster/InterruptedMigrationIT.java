@@ -31,6 +31,7 @@ final class InterruptedMigrationIT {
     final Scenario scenario = new Scenario();
 
     @Test
+    @Tag("exhaustive")
     void anInterruptedMigrationSaysSoAndTheNextRunCompletesIt() throws Exception {
         Path database = Files.createDirectory(scenario.directory("old")).resolve("unibus.db");
         Population population = Population.of(RECORDS, Settings.random());
