@@ -63,12 +63,12 @@ final class HistoryReader {
     /** Reads one page. Used by one thread. */
     private final class Reading {
         private final RoomId room;
-        private final HistoryRange range;
         private final int count;
         private final RecordVisibility visibility;
         private final long deadline;
         private final List<HistoryRecord> records = new ArrayList<>();
         private final long begin;
+        private HistoryRange range;
         private long next;
         private long bytes;
         private boolean full;
@@ -148,13 +148,15 @@ final class HistoryReader {
         }
 
         /**
-         * Handles a batch without the next sequence: skips messages that have expired since or are lost, or pauses when the
+         * Handles a batch without the next sequence: skips messages that are lost, or have expired since, which the range shows, or pauses when the
          * replica lags behind the leader.
          */
         private void skipMissingOrPause() {
             HistoryRange present = streams.range(room, remaining(deadline));
             if (present.first() > next) {
-                next = present.first();
+                full = next > begin; // the next page then says that they have expired
+                next = full ? next : present.first();
+                range = full ? range : new HistoryRange(present.first(), Math.max(range.last(), present.first() - 1));
                 return;
             }
             OptionalLong stored = streams.nextStored(room, next, remaining(deadline));

@@ -70,7 +70,7 @@ final class HistoryReaderTest {
         streams.beforeBatch = () -> streams.first = 4;
         HistoryPage page = read(0, 10);
         assertThat(texts(page)).isEqualTo("d");
-        assertThat(page.range()).isEqualTo(new HistoryRange(1, 4));
+        assertThat(page.range()).isEqualTo(new HistoryRange(4, 4));
     }
 
     /** A damaged disk can lose single messages. */
