@@ -1,5 +1,6 @@
 package io.unibus.benchmarks;
 
+import io.unibus.client.From;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Nats;
@@ -41,6 +42,7 @@ final class ClientBenchmark {
     private static final int WARM_UP_ROUNDS = 2;
     private static final int STORED_ALONE = 200;
     private static final int STORED = 20_000;
+    private static final int READ = 5_000;
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 1L << 30));
@@ -106,10 +108,12 @@ final class ClientBenchmark {
                 measureMessages(
                         raw(rawSender, rawReceiver, "raw.messages", "raw.messages"), rooms(sender, receiver, bob));
                 measureHistory(sender, rawSender, rawReceiver);
+                measureReading(sender);
             } finally {
                 rawSender.close();
                 rawReceiver.close();
             }
+            new ManyRoomsBenchmark(run).measureOn(node);
         }
     }
 
@@ -232,6 +236,21 @@ final class ClientBenchmark {
                             storedPerSecond(room, data),
                             BASELINE + ", one at a time",
                             single);
+        });
+    }
+
+    /** Reads a history in which each message has a frame, and so a signature, of its own. */
+    private void measureReading(UnibusClient client) throws Exception {
+        BusRoom room = client.createRoom(Optional.empty(), KEPT);
+        for (int i = 0; i < READ; i++) {
+            room.publish("message " + i).get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+        }
+        run.eachRound("reading a history", round -> {
+            long begin = System.nanoTime();
+            AtomicLong read = new AtomicLong();
+            room.history(From.beginning()).forEach(message -> read.incrementAndGet());
+            double perSecond = read.get() * 1e9 / (System.nanoTime() - begin);
+            run.report().add("single messages read from a history", MeasureUnit.PER_SECOND, perSecond);
         });
     }
 

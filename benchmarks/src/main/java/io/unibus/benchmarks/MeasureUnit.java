@@ -7,7 +7,8 @@ enum MeasureUnit {
     MILLIS("ms"),
     MICROS("µs"),
     MEBIBYTES("MiB"),
-    BYTES("B");
+    BYTES("B"),
+    COUNT("");
 
     private final String symbol;
 
