@@ -1,5 +1,6 @@
 package io.unibus.client.internal.bus;
 
+import java.util.Objects;
 import io.nats.client.AuthenticationException;
 import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
@@ -52,7 +53,7 @@ public final class NodeFinder {
     /** Returns the addresses of the bus: first that of the node that answers over HTTP, last the one that was just lost. */
     List<URI> buses(String lost) {
         URI preferred = control.preferred();
-        return nodes.get().stream()
+        return Objects.requireNonNull(nodes.get()).stream()
                 .sorted(Comparator.comparing(
                                 (BusNode node) -> node.nats().toString().equals(lost))
                         .thenComparing(node -> !node.http().equals(preferred)))

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.room;
 
+import org.jspecify.annotations.Nullable;
 import io.unibus.client.ClientException;
 import io.unibus.client.Receipt;
 import io.unibus.client.internal.bus.BusLink;
@@ -56,7 +57,7 @@ public final class RoomLane implements GrantedSubject {
     private final FrameSource output;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean used = new AtomicBoolean();
-    private final AtomicReference<Optional<BusLink>> grantedOn = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<@Nullable BusLink> grantedOn = new AtomicReference<>();
 
     /** The link during whose life the chain was last put in doubt, or fetched. Used by the session's task. */
     private Optional<BusLink> checkedFor;
@@ -112,7 +113,7 @@ public final class RoomLane implements GrantedSubject {
     }
 
     private Optional<BusLink> grantedLink() {
-        return grantedOn.get().filter(link -> link.isOpen() && !closed.get());
+        return Optional.ofNullable(grantedOn.get()).filter(link -> link.isOpen() && !closed.get());
     }
 
     /** Returns whether the bus has granted this lane on the present link. */
@@ -183,7 +184,7 @@ public final class RoomLane implements GrantedSubject {
             checkedFor = Optional.of(link);
             chain.doubt();
         }
-        grantedOn.set(Optional.of(link));
+        grantedOn.set(link);
         input.checkEnd();
         output.granted();
         wake();
@@ -191,12 +192,12 @@ public final class RoomLane implements GrantedSubject {
 
     @Override
     public void denied() {
-        grantedOn.set(Optional.empty());
+        grantedOn.set(null);
     }
 
     @Override
     public void disconnected() {
-        grantedOn.set(Optional.empty());
+        grantedOn.set(null);
         input.disconnected();
         output.disconnected();
         wake(); // takes back the frames of that link
