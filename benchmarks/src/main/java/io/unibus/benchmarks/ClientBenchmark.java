@@ -1,10 +1,10 @@
 package io.unibus.benchmarks;
 
-import io.unibus.client.From;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Nats;
 import io.unibus.client.BusRoom;
+import io.unibus.client.From;
 import io.unibus.client.Identity;
 import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;

@@ -49,7 +49,8 @@ final class ModulePathIT {
         try (TestNode node = TestNode.start(directory.resolve("node"), Map.of())) {
             Path output = directory.resolve("output");
             Process bot = new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
                             "-XX:TieredStopAtLevel=1",
                             "--module-path",
                             modulePath() + File.pathSeparator + directory.resolve("classes"),
@@ -87,7 +88,16 @@ final class ModulePathIT {
                 """.formatted(main));
         String classes = directory.resolve("classes").toString();
         return ToolProvider.getSystemJavaCompiler()
-                .run(null, errors, errors, "-p", modulePath(), "-d", classes, descriptor.toString(), program.toString());
+                .run(
+                        null,
+                        errors,
+                        errors,
+                        "-p",
+                        modulePath(),
+                        "-d",
+                        classes,
+                        descriptor.toString(),
+                        program.toString());
     }
 
     private static String modulePath() throws Exception {

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.bus;
 
-import java.util.Objects;
 import io.nats.client.AuthenticationException;
 import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
@@ -15,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLException;

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.room;
 
-import org.jspecify.annotations.Nullable;
 import io.unibus.client.ClientException;
 import io.unibus.client.Receipt;
 import io.unibus.client.internal.bus.BusLink;
@@ -32,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One subject of a room, with its own outbox, sealing session and queue of tasks. The lanes of a room share its chain and its
