@@ -297,7 +297,7 @@
             <useModulePath>false</useModulePath>
             <compilerArgs>
               <!-- "processing" and "classfile" report on annotations of other people's classes. -->
-              <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+              <arg>-Xlint:all,-processing,-classfile,-serial,-missing-explicit-ctor</arg>
               <arg>-Werror</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>

@@ -154,13 +154,13 @@ final class HistoryCursor implements AutoCloseable {
             if (position < until && !hasMore) {
                 break;
             }
-            hasMore = position < until && fetchPage(until);
+            hasMore = position < until && fetchPage();
         }
         return Optional.empty();
     }
 
     /** Fetches the next page, and returns whether the history continues after it. */
-    private boolean fetchPage(long until) {
+    private boolean fetchPage() {
         HistoryPage fetched = context.pages().after(position);
         isComplete |= fetched.first() > begunAfter;
         long expired = fetched.beginning() - Math.max(position, handled);

@@ -77,7 +77,7 @@ public final class LiveSender implements FrameSource {
     }
 
     private void failUnrepeatable() {
-        for (OutgoingFrame frame : again) {
+        for (OutgoingFrame frame : List.copyOf(again)) {
             if (!frame.isRepeatable() && again.remove(frame)) {
                 frame.failAsUnknown("the connection to the bus was lost", new IOException("connection lost"));
             }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 
 final class BusSessionTest {
     private static final Endpoint SELF = Identity.generate(new SecureRandom()).endpoint();
-    private static final IOException REFUSED = new AuthenticationException("Authorization Violation");
-    private static final IOException NO_SERVER = new IOException("no server");
+    private final IOException refused = new AuthenticationException("Authorization Violation");
+    private final IOException noServer = new IOException("no server");
 
     private final ManualRuntime runtime = new ManualRuntime();
     private final ScriptedNodes nodes = new ScriptedNodes();
@@ -86,10 +86,10 @@ final class BusSessionTest {
 
     @Test
     void aLoginThatIsRefusedOnceIsNoRevocation() {
-        nodes.loginFailures.add(REFUSED);
+        nodes.loginFailures.add(refused);
         session.open(hints);
 
-        nodes.loginFailures.addAll(Collections.nCopies(20, REFUSED));
+        nodes.loginFailures.addAll(Collections.nCopies(20, refused));
         nodes.link().close();
         runtime.pass(Duration.ofMinutes(1));
 
@@ -99,7 +99,7 @@ final class BusSessionTest {
 
     @Test
     void aBusThatRefusesEveryLoginEndsTheStartSoon() {
-        nodes.loginFailures.addAll(Collections.nCopies(100, REFUSED));
+        nodes.loginFailures.addAll(Collections.nCopies(100, refused));
 
         assertThatExceptionOfType(RevokedException.class).isThrownBy(() -> session.open(hints));
         assertThat(runtime.elapsed()).isLessThan(Duration.ofSeconds(2));
@@ -107,7 +107,7 @@ final class BusSessionTest {
 
     @Test
     void aBusThatDoesNotAnswerEndsTheStartAfterFifteenSeconds() {
-        nodes.loginFailures.addAll(Collections.nCopies(100, NO_SERVER));
+        nodes.loginFailures.addAll(Collections.nCopies(100, noServer));
 
         assertThatExceptionOfType(UnreachableException.class)
                 .isThrownBy(() -> session.open(hints))
@@ -119,7 +119,7 @@ final class BusSessionTest {
     void aNodeThatRefusesTheIdentityEndsTheSession() {
         refuseOverHttp(403, "revoked");
         session.open(hints);
-        nodes.loginFailures.addAll(Collections.nCopies(100, REFUSED));
+        nodes.loginFailures.addAll(Collections.nCopies(100, refused));
 
         nodes.link().close();
         runtime.pass(Duration.ofMinutes(1));
@@ -132,7 +132,7 @@ final class BusSessionTest {
     void aRefusedSignatureIsNoRevocation() {
         refuseOverHttp(401, "signature-expired");
         session.open(hints);
-        nodes.loginFailures.add(REFUSED);
+        nodes.loginFailures.add(refused);
 
         nodes.link().close();
         runtime.pass(Duration.ofSeconds(1));
@@ -242,8 +242,8 @@ final class BusSessionTest {
 
     @Test
     void aFewRefusalsAtTheEndOfTheStartAreNoRevocation() {
-        nodes.loginFailures.add(NO_SERVER);
-        nodes.onNodes = () -> nodes.loginFailures.add(runtime.elapsed().toSeconds() < 10 ? NO_SERVER : REFUSED);
+        nodes.loginFailures.add(noServer);
+        nodes.onNodes = () -> nodes.loginFailures.add(runtime.elapsed().toSeconds() < 10 ? noServer : refused);
 
         assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> session.open(hints));
     }

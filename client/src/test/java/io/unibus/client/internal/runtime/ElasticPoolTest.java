@@ -109,7 +109,7 @@ final class ElasticPoolTest {
         while (threads.stream().filter(Thread::isAlive).count() > 2) {
             assertThat(deadline - System.nanoTime()).isPositive();
             tick();
-            Thread.yield();
+            Thread.onSpinWait();
         }
     }
 }
