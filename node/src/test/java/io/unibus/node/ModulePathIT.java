@@ -92,6 +92,8 @@ final class ModulePathIT {
                         null,
                         errors,
                         errors,
+                        "-cp",
+                        classes,
                         "-p",
                         modulePath(),
                         "-d",
