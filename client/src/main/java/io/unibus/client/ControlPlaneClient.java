@@ -66,7 +66,7 @@ public final class ControlPlaneClient {
     private final ClusterHttp http;
     private final Endpoint caller;
 
-    private ControlPlaneClient(ClusterHttp http, Endpoint caller) {
+    ControlPlaneClient(ClusterHttp http, Endpoint caller) {
         this.http = http;
         this.caller = caller;
     }

@@ -81,13 +81,21 @@ final class FakeRoom {
 
     /** Returns a new encrypted room of an owner. */
     static FakeRoom madeBy(Identity owner, SeededRandom random) {
+        return madeBy(owner, RoomPolicy.DEFAULT, random);
+    }
+
+    /** Returns a new room of an owner. */
+    static FakeRoom madeBy(Identity owner, RoomPolicy policy, SeededRandom random) {
+        if (!policy.encrypted()) {
+            Optional<RoomId> id = Optional.of(RoomId.generate(TIME, random));
+            return unencrypted(new CreateRoomRequest(id, Optional.empty(), policy, Map.of()), owner.endpoint());
+        }
         CreationNonce nonce = CreationNonce.random(random);
         RoomId id = ChainRoomId.derive(owner.endpoint(), nonce);
         RoomSecret secret = RoomSecret.generate(random);
         Map<Endpoint, SealedKey> keys =
                 Map.of(owner.endpoint(), secret.seal(id, Epoch.FIRST, owner.endpoint(), owner.endpoint()));
-        LinkDraft draft = LinkDraft.create(
-                        owner.endpoint(), nonce, RoomPolicy.DEFAULT, Subject.defaultFor(id), secret.bytes())
+        LinkDraft draft = LinkDraft.create(owner.endpoint(), nonce, policy, Subject.defaultFor(id), secret.bytes())
                 .add(owner.endpoint(), MemberRole.OWNER)
                 .keys(keys);
         return encrypted(accepted(draft.sign(TIME, owner::sign)), keys);

@@ -9,7 +9,7 @@ final class SeededRandom extends SecureRandom {
 
     private final Random random;
 
-    private SeededRandom(long seed) {
+    SeededRandom(long seed) {
         this.random = new Random(seed);
     }
 

@@ -39,7 +39,12 @@ public final class NodeHttp {
     private final URI url;
     private final Optional<RequestSigner> caller;
     private final Duration requestTimeout;
-    private final HttpClient http;
+    private final Transport transport;
+
+    /** Carries a request to a node and its whole answer back. Tests replace it to do without sockets. */
+    public interface Transport {
+        HttpResponse<byte[]> send(HttpRequest request) throws IOException, InterruptedException;
+    }
 
     /**
      * @param caller signs each request; empty for requests that need no caller
@@ -51,9 +56,18 @@ public final class NodeHttp {
             Optional<SSLContext> tls,
             Duration connectTimeout,
             Duration requestTimeout) {
+        this(url, caller, requestTimeout, overNetwork(requireHttp(url), tls, connectTimeout, requestTimeout));
+    }
+
+    public NodeHttp(URI url, Optional<RequestSigner> caller, Duration requestTimeout, Transport transport) {
         this.url = requireHttp(url);
         this.caller = caller;
         this.requestTimeout = requestTimeout;
+        this.transport = transport;
+    }
+
+    private static Transport overNetwork(
+            URI url, Optional<SSLContext> tls, Duration connectTimeout, Duration requestTimeout) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
@@ -63,7 +77,8 @@ public final class NodeHttp {
         } else {
             builder.sslContext(new UnusedTlsContext()).sslParameters(new SSLParameters());
         }
-        this.http = builder.build();
+        HttpClient http = builder.build();
+        return request -> http.send(request, BoundedBody.handler(requestTimeout));
     }
 
     /**
@@ -173,7 +188,7 @@ public final class NodeHttp {
     private HttpResponse<byte[]> await(String method, String path, HttpRequest request) {
         long deadline = System.nanoTime() + requestTimeout.toNanos();
         try {
-            return http.send(request, BoundedBody.handler(requestTimeout));
+            return transport.send(request);
         } catch (HttpConnectTimeoutException e) {
             throw failed(method, path, e);
         } catch (IOException e) {
