@@ -1,0 +1,256 @@
+package io.unibus.client;
+
+import static io.unibus.client.MessageLoss.Cause.EXPIRED;
+import static io.unibus.client.MessageLoss.Cause.ROLLED_BACK;
+import static io.unibus.client.SimulatedWorld.withHistory;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.frame.FrameRefusal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The promises of the client's manual, each in one short story of a {@link SimulatedWorld}. */
+final class ClientPromisesTest {
+    private final SimulatedWorld world = new SimulatedWorld(1);
+    private final SimulatedPeer alice = world.alice;
+    private final SimulatedPeer bob = world.bob;
+    private final SimulatedPeer carol = world.carol;
+
+    @Test
+    void aReaderThatIsPausedOverRekeysGetsEveryMessage() {
+        SimulatedRoom room = startIn(withHistory(true));
+
+        bob.process().pause();
+        for (String text : List.of("one", "two", "three")) {
+            say(alice, room, text);
+            alice.rekey(room);
+            world.time.pass(Duration.ofMinutes(2));
+        }
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("one", "two", "three").isEqualTo(historyOf(bob, room));
+    }
+
+    @Test
+    void aBusyReaderThatRekeysGetsWhatWasStoredBefore() {
+        SimulatedRoom room = startIn(withHistory(true));
+
+        alice.process().keepBusy(Duration.ofMinutes(1));
+        say(bob, room, "before");
+        alice.rekey(room);
+        alice.rekey(room);
+
+        settle();
+        assertThat(alice.texts(room)).containsExactly("before");
+    }
+
+    @Test
+    void wrongClocksChangeNothingThatAHistoryGives() {
+        SimulatedRoom room = startIn(withHistory(true));
+        alice.process().setClockError(Duration.ofHours(-1));
+        bob.process().setClockError(Duration.ofHours(1));
+
+        say(alice, room, "late");
+        say(bob, room, "early");
+
+        assertThat(world.peers).allSatisfy(peer -> assertThat(peer.texts(room)).containsExactly("late", "early"));
+    }
+
+    @Test
+    void aKeyThatCannotBeFetchedMovesNoPosition() {
+        SimulatedRoom room = startIn(withHistory(true));
+        bob.network.requestFailure = 1;
+        alice.rekey(room);
+        say(alice, room, "new key");
+        world.time.pass(Duration.ofMinutes(10));
+        assertThat(bob.texts(room)).isEmpty();
+
+        bob.stop();
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("new key");
+    }
+
+    @Test
+    void onlyALiveReaderRefusesASenderWhomItKnowsToBeRemoved() {
+        SimulatedRoom room = startIn(withHistory(true));
+        alice.process().keepBusy(Duration.ofSeconds(10));
+        say(carol, room, "last words");
+
+        var unconfirmed = alice.in(room).remove(carol.endpoint());
+
+        settle();
+        assertThat(unconfirmed).isEmpty();
+        assertThat(alice.texts(room)).isEmpty();
+        assertThat(alice.refusals).extracting(RefusedFrame::reason).containsExactly(FrameRefusal.SENDER_REMOVED);
+        assertThat(historyOf(alice, room)).containsExactly("last words");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void framesThatExpireWhileAReaderIsAwayAreReported(boolean isEncrypted) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        say(alice, room, "read");
+        bob.stop();
+
+        say(alice, room, "lost", "lost too", "kept");
+        room.history().trimTo(1);
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("read", "kept");
+        assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), EXPIRED, 2));
+        assertThat(carol.losses).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestoreIsReportedAndEverythingSinceIsRead(boolean isEncrypted) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        say(alice, room, "copied");
+        room.history().copy();
+        say(alice, room, "gone", "gone too");
+        bob.stop();
+
+        world.restore(room);
+        world.time.pass(Duration.ofSeconds(1));
+        say(alice, room, "one", "two", "three");
+
+        settle();
+        assertThat(List.of(bob, carol)).allSatisfy(reader -> {
+            assertThat(reader.texts(room)).containsExactly("copied", "gone", "gone too", "one", "two", "three");
+            assertThat(reader.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 2));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aFrameThatExpiresBeforeItsSenderFindsItFailsAsUnknown(boolean isEncrypted) {
+        SimulatedRoom room = startIn(withHistory(isEncrypted));
+        CompletableFuture<Receipt> receipt = alice.publish(room, "once");
+        alice.network.deliveryLoss = 1;
+        assertThat(world.time.passUntil(() -> room.history().last() == 1, Duration.ofSeconds(1)))
+                .isTrue();
+
+        alice.process().pause();
+        room.history().trimTo(0);
+        world.time.pass(Duration.ofMinutes(5));
+
+        settle();
+        assertThat(receipt)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(room.history().last()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void afterAReconnectNothingIsSealedUntilTheChainIsFetched(boolean hasHistory) {
+        SimulatedRoom room = startIn(hasHistory ? withHistory(true) : RoomPolicy.DEFAULT);
+        bob.network.reachesBus = false;
+        bob.network.requestFailure = 1;
+        world.cut(bob);
+        world.remove(room, carol);
+        world.time.pass(Duration.ofSeconds(1));
+        CompletableFuture<Receipt> receipt = bob.publish(room, "secret");
+
+        bob.network.reachesBus = true;
+        world.time.pass(Duration.ofSeconds(20));
+        assertThat(receipt).isNotDone();
+
+        settle();
+        assertThat(receipt).isCompleted();
+        assertThat(alice.texts(room)).containsExactly("secret");
+    }
+
+    @Test
+    void aFrameThatIsStoredBehindTheEndOfItsEpochIsSealedAgain() {
+        SimulatedRoom room = startIn(withHistory(true));
+        say(bob, room, "early");
+        bob.network.hintLoss = 1;
+        bob.network.deliveryLoss = 1;
+        alice.rekey(room);
+        alice.rekey(room);
+        say(alice, room, "two keys later");
+        bob.network.heal();
+
+        CompletableFuture<Receipt> receipt = bob.publish(room, "stale");
+
+        settle();
+        assertThat(receipt).isCompletedWithValue(new Receipt(OptionalLong.of(4)));
+        assertThat(carol.texts(room)).containsExactly("early", "two keys later", "stale");
+    }
+
+    @Test
+    void anIdleClientAsksAsOftenInManyRoomsAsInFew() {
+        assertThat(requestsOfTenIdleMinutes(60)).isPositive().isEqualTo(requestsOfTenIdleMinutes(6));
+    }
+
+    private static int requestsOfTenIdleMinutes(int rooms) {
+        SimulatedWorld idle = new SimulatedWorld(1);
+        for (int i = 0; i < rooms; i++) {
+            var unused = idle.addRoom(withHistory(i % 2 == 0));
+        }
+        idle.start(List.of(idle.bob));
+        idle.time.pass(Duration.ofSeconds(10));
+        assertThat(idle.node.rooms()).allMatch(idle.bob::canUse);
+        int before = idle.node.requests();
+        idle.time.pass(Duration.ofMinutes(10));
+        return idle.node.requests() - before;
+    }
+
+    @Test
+    void orElseSaysWhereOnlyTheFirstStartBegins() {
+        SimulatedRoom room = world.addRoom(withHistory(true));
+        world.start(List.of(alice));
+        say(alice, room, "before the first start");
+        bob.readFrom(From.saved(SimulatedPeer.READER).orElse(From.beginning()));
+        carol.readFrom(From.saved(SimulatedPeer.READER));
+
+        world.start(List.of(bob, carol));
+        bob.stop();
+        carol.stop();
+        say(alice, room, "between");
+        world.start(List.of(bob, carol));
+
+        assertThat(bob.texts(room)).containsExactly("before the first start", "between");
+        assertThat(carol.texts(room)).containsExactly("between");
+    }
+
+    private SimulatedRoom startIn(RoomPolicy policy) {
+        SimulatedRoom room = world.addRoom(policy);
+        world.start(world.peers);
+        return room;
+    }
+
+    /** Publishes each text in a frame of its own. */
+    private void say(SimulatedPeer sender, SimulatedRoom room, String... texts) {
+        for (String text : texts) {
+            CompletableFuture<Receipt> receipt = sender.publish(room, text);
+            world.time.pass(Duration.ofSeconds(2));
+            assertThat(receipt).isCompleted();
+        }
+    }
+
+    private void settle() {
+        world.settle();
+        assertThat(world.brokenPromises())
+                .as(() -> String.join("\n", world.time.trace()))
+                .isEmpty();
+    }
+
+    private static List<String> historyOf(SimulatedPeer reader, SimulatedRoom room) {
+        List<String> texts = new ArrayList<>();
+        try (MessageHistory history = reader.in(room).history(From.beginning())) {
+            history.forEach(message -> texts.add(message.text()));
+        }
+        return texts;
+    }
+}

@@ -1,0 +1,236 @@
+package io.unibus.client;
+
+import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.bus.BusMessage;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Epoch;
+import io.unibus.protocol.RoomId;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A server of the bus in simulated time, with the links to it. Each direction of a link keeps its order. */
+final class SimulatedBus {
+    private static final Duration FLUSH_LIMIT = Duration.ofSeconds(5);
+
+    /** Sees what a client hands to its link. */
+    interface Observer {
+        /** @param epochAtConnect the room's epoch when the link was made */
+        void publishes(SimulatedRoom room, byte[] frame, Epoch epochAtConnect);
+    }
+
+    private final SimulatedTime time;
+    private final Collection<SimulatedRoom> rooms;
+    private final List<Link> links = new ArrayList<>();
+
+    /** @param rooms a view of the node's rooms */
+    SimulatedBus(SimulatedTime time, Collection<SimulatedRoom> rooms) {
+        this.time = time;
+        this.rooms = rooms;
+    }
+
+    BusLink.Connector connector(Endpoint peer, SimulatedNetwork network, SimulatedProcess process, Observer observer) {
+        return (servers, events) -> {
+            if (!network.reachesBus) {
+                throw new ConnectException("the bus cannot be reached");
+            }
+            Link link = new Link(peer, network, process, events, observer);
+            links.add(link);
+            return link;
+        };
+    }
+
+    /** Ends the links of a peer. What is on its way to the server may still arrive. */
+    void cut(Endpoint peer) {
+        links.stream().filter(link -> link.peer.equals(peer)).toList().forEach(link -> link.cut(time.chance(0.5)));
+    }
+
+    /** Ends all links, with everything that is on its way to the server. */
+    void restart() {
+        List.copyOf(links).forEach(link -> link.cut(true));
+    }
+
+    void hint(Endpoint peer) {
+        BusMessage hint = new BusMessage(BusSubjects.hints(peer), "", 0, Optional.empty(), new byte[0]);
+        links.forEach(link -> link.deliver(hint, link.network.hintLoss));
+    }
+
+    /** Has a history store a frame, and passes it on if it does. */
+    void store(SimulatedRoom room, String id, byte[] bytes) {
+        room.history().store(id, room.header(bytes), bytes).ifPresent(frame -> {
+            BusMessage stored =
+                    new BusMessage(room.heard(), id, frame.position(), Optional.of(frame.storedAt()), bytes);
+            listeners(room).forEach(link -> link.deliver(stored, link.network.deliveryLoss));
+        });
+    }
+
+    private Stream<Link> listeners(SimulatedRoom room) {
+        return links.stream().filter(link -> room.granted().contains(link.peer));
+    }
+
+    /** One direction of a link. */
+    private final class Wire {
+        private long lastArrival;
+
+        void carry(Duration longestDelay, Runnable arrival) {
+            lastArrival =
+                    Math.max(lastArrival, time.nanos() + time.upTo(longestDelay).toNanos());
+            time.after(Duration.ofNanos(lastArrival - time.nanos()), arrival);
+        }
+    }
+
+    private final class Link implements BusLink {
+        private final Endpoint peer;
+        private final SimulatedNetwork network;
+        private final SimulatedProcess process;
+        private final Events events;
+        private final Observer observer;
+        private final Map<RoomId, Epoch> epochsAtConnect = new HashMap<>();
+        private final Set<String> subscriptions = new HashSet<>();
+        private final Wire up = new Wire();
+        private final Wire down = new Wire();
+
+        /** Whether the client takes the link for open. It learns of a cut with a delay. */
+        private boolean isOpen = true;
+
+        private boolean isCut;
+        private long pings;
+        private long pongs;
+
+        Link(Endpoint peer, SimulatedNetwork network, SimulatedProcess process, Events events, Observer observer) {
+            this.peer = peer;
+            this.network = network;
+            this.process = process;
+            this.events = events;
+            this.observer = observer;
+            rooms.forEach(room -> epochsAtConnect.put(room.id(), room.control().epoch()));
+        }
+
+        private void toServer(Runnable arrival) {
+            if (isOpen && !isCut) {
+                up.carry(network.longestDelay, () -> {
+                    if (links.contains(this)) {
+                        arrival.run();
+                    }
+                });
+            }
+        }
+
+        private void toClient(Runnable arrival) {
+            down.carry(
+                    network.longestDelay,
+                    () -> process.run(() -> {
+                        if (isOpen) {
+                            arrival.run();
+                        }
+                    }));
+        }
+
+        void cut(boolean losesSent) {
+            isCut = true;
+            if (losesSent) {
+                links.remove(this);
+            }
+            up.carry(Duration.ZERO, () -> links.remove(this));
+            toClient(() -> {
+                isOpen = false;
+                events.lost();
+            });
+        }
+
+        void deliver(BusMessage message, double loss) {
+            if (isCut || !subscriptions.contains(message.subject()) || time.chance(loss)) {
+                return;
+            }
+            toClient(() -> events.arrived(message));
+            // No client can tell the repetition of such a message from a new one.
+            boolean isPlainAndLive = message.position() == 0 && !message.id().isEmpty();
+            if (!isPlainAndLive && time.chance(network.repetition)) {
+                toClient(() -> events.arrived(message));
+            }
+        }
+
+        @Override
+        public void subscribe(String subject) {
+            toServer(() -> {
+                if (subject.equals(BusSubjects.hints(peer))
+                        || rooms.stream()
+                                .anyMatch(room -> room.granted().contains(peer)
+                                        && room.heard().equals(subject))) {
+                    subscriptions.add(subject);
+                } else {
+                    toClient(() -> events.denied(subject));
+                }
+            });
+        }
+
+        @Override
+        public void unsubscribe(String subject) {
+            toServer(() -> subscriptions.remove(subject));
+        }
+
+        @Override
+        public boolean publish(String subject, String id, byte[] bytes) {
+            SimulatedRoom room = rooms.stream()
+                    .filter(one -> one.published().equals(subject))
+                    .findFirst()
+                    .orElseThrow();
+            observer.publishes(room, bytes, epochsAtConnect.getOrDefault(room.id(), Epoch.FIRST));
+            toServer(() -> route(room, id, bytes));
+            if (room.hasHistory() && time.chance(network.repetition)) {
+                toServer(() -> route(room, id, bytes));
+            }
+            return isOpen;
+        }
+
+        private void route(SimulatedRoom room, String id, byte[] bytes) {
+            if (!room.granted().contains(peer)) {
+                toClient(() -> events.denied(room.published()));
+            } else if (!room.hasHistory()) {
+                BusMessage message = new BusMessage(room.heard(), id, 0, Optional.empty(), bytes);
+                listeners(room)
+                        .filter(link -> !link.equals(this))
+                        .forEach(link -> link.deliver(message, link.network.deliveryLoss));
+            } else if (!time.chance(network.storageLoss)) {
+                store(room, id, bytes);
+            }
+        }
+
+        @Override
+        public boolean flush() {
+            long ping = ++pings;
+            toServer(() -> toClient(() -> pongs = ping));
+            return time.passUntil(() -> pongs >= ping || !isOpen, FLUSH_LIMIT) && isOpen;
+        }
+
+        @Override
+        public String server() {
+            return SimulatedNode.BUS.toString();
+        }
+
+        @Override
+        public boolean isOpen() {
+            return isOpen;
+        }
+
+        @Override
+        public String reasonOfEnd() {
+            return "the link was cut";
+        }
+
+        @Override
+        public void close() {
+            isOpen = false;
+            cut(false);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.unibus.client;
+
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.protocol.frame.FrameHeader;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The stream of a room with history. Remembers every frame that it ever had, with the verdict of {@link VerdictModel}. */
+final class SimulatedHistory {
+    private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
+
+    /**
+     * A frame that was stored.
+     *
+     * @param header empty in a room without encryption
+     * @param isAccepted whether a reader of all earlier frames accepts it
+     */
+    record Entry(StoredFrame frame, Optional<FrameHeader> header, boolean isAccepted) {
+        long position() {
+            return frame.position();
+        }
+
+        /** Returns the part that the ids of its messages share. */
+        String frameId() {
+            return header.map(known -> known.session() + "-" + known.number()).orElse(frame.messageId());
+        }
+
+        @Override
+        public String toString() {
+            return "frame " + position()
+                    + header.map(known -> " of epoch " + known.epoch()).orElse("");
+        }
+    }
+
+    private final SimulatedTime time;
+
+    /** The frames from position 1 on, also those that have expired. */
+    private final List<Entry> entries = new ArrayList<>();
+
+    private final List<Entry> everStored = new ArrayList<>();
+    private final Set<Entry> everExpired = new HashSet<>();
+    private int expired;
+    private int copiedEntries;
+    private int copiedExpired;
+
+    SimulatedHistory(SimulatedTime time) {
+        this.time = time;
+    }
+
+    /** Stores a frame, unless one with its id was stored lately. */
+    Optional<StoredFrame> store(String id, Optional<FrameHeader> header, byte[] bytes) {
+        Instant now = Instant.ofEpochMilli(time.instant().toEpochMilli());
+        if (entries.stream()
+                .map(Entry::frame)
+                .anyMatch(old -> old.messageId().equals(id)
+                        && old.storedAt().plus(DUPLICATE_WINDOW).isAfter(now))) {
+            return Optional.empty();
+        }
+        List<FrameHeader> accepted = entries.stream()
+                .filter(Entry::isAccepted)
+                .flatMap(old -> old.header().stream())
+                .toList();
+        boolean isAccepted =
+                header.map(known -> VerdictModel.accepts(accepted, known)).orElse(true);
+        Entry entry = new Entry(new StoredFrame(entries.size() + 1, now, id, bytes), header, isAccepted);
+        entries.add(entry);
+        everStored.add(entry);
+        time.note("the history stores " + entry + (isAccepted ? "" : ", which readers must refuse"));
+        return Optional.of(entry.frame());
+    }
+
+    /** Lets all frames expire but this number of the newest. */
+    void trimTo(int kept) {
+        expired = Math.max(expired, entries.size() - kept);
+        everExpired.addAll(entries.subList(0, expired));
+        time.note("the history has expired up to " + expired);
+    }
+
+    void copy() {
+        copiedEntries = entries.size();
+        copiedExpired = expired;
+    }
+
+    /** Goes back to the last {@link #copy}. */
+    void restore() {
+        entries.subList(copiedEntries, entries.size()).clear();
+        expired = copiedExpired;
+        time.note("the history goes back to " + copiedEntries);
+    }
+
+    /** Returns whether a frame has a position that another one had before or after a restore. */
+    boolean sharesPosition(Entry entry) {
+        return everStored.stream().anyMatch(other -> other.position() == entry.position() && !other.equals(entry));
+    }
+
+    long first() {
+        return expired + 1;
+    }
+
+    long last() {
+        return entries.size();
+    }
+
+    /** Returns the frames that can be read. */
+    List<Entry> kept() {
+        return entries.subList(expired, entries.size());
+    }
+
+    /** Returns the frames that no restore has discarded, also those that have expired. */
+    List<Entry> entries() {
+        return entries;
+    }
+
+    List<Entry> everStored() {
+        return everStored;
+    }
+
+    Set<Entry> everExpired() {
+        return everExpired;
+    }
+}

@@ -1,0 +1,166 @@
+package io.unibus.client;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import io.unibus.client.FakeRoutes.Answer;
+import io.unibus.client.FakeRoutes.Request;
+import io.unibus.client.internal.http.ClusterHttp;
+import io.unibus.client.internal.http.NodeHttp;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.protocol.BusNode;
+import io.unibus.protocol.BusNodes;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** A node in simulated time: {@link FakeRoutes}, the histories of rooms, and a bus. Verifies no signature of a request. */
+final class SimulatedNode {
+    static final URI URL = URI.create("http://node.invalid:8420");
+    static final URI BUS = URI.create("nats://node.invalid:4222");
+
+    /** Few, so that short histories have several pages. */
+    private static final int FRAMES_OF_PAGE = 4;
+
+    /** The number of waiting tasks at which a request takes no time, which bounds the stack. */
+    private static final int MOST_WAITING = 8;
+
+    private static final Duration LONGEST_REVOCATION = Duration.ofSeconds(1);
+
+    private final SimulatedTime time;
+    private final FakeRoutes routes = new FakeRoutes();
+    private final Map<RoomId, SimulatedRoom> rooms = new LinkedHashMap<>();
+    private final SimulatedBus bus;
+    private int requests;
+
+    SimulatedNode(SimulatedTime time) {
+        this.time = time;
+        this.bus = new SimulatedBus(time, rooms.values());
+    }
+
+    SimulatedBus bus() {
+        return bus;
+    }
+
+    Collection<SimulatedRoom> rooms() {
+        return rooms.values();
+    }
+
+    /** Returns the number of requests so far. */
+    int requests() {
+        return requests;
+    }
+
+    SimulatedRoom add(FakeRoom control) {
+        SimulatedRoom room = new SimulatedRoom(
+                routes.add(control), control.view().policy(), new SimulatedHistory(time), new TreeSet<>());
+        rooms.put(room.id(), room);
+        changed(room);
+        return room;
+    }
+
+    /** Sends hints to the present and former members of a room, and adapts the permissions. */
+    void changed(SimulatedRoom room) {
+        room.control().members().forEach(member -> room.granted().add(member.endpoint()));
+        room.granted().forEach(bus::hint);
+        time.after(time.upTo(LONGEST_REVOCATION), () -> room.granted().removeIf(peer -> !room.hasMember(peer)));
+    }
+
+    /** Returns a client of this node's routes whose requests cross a network. */
+    ControlPlaneClient client(Endpoint caller, SimulatedNetwork network) {
+        NodeHttp.Transport transport = request -> exchange(request, caller, network);
+        return new ControlPlaneClient(
+                new ClusterHttp(URL, url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), transport)),
+                caller);
+    }
+
+    private HttpResponse<byte[]> exchange(HttpRequest sent, Endpoint caller, SimulatedNetwork network)
+            throws IOException {
+        requests++;
+        travel(network);
+        boolean fails = time.chance(network.requestFailure);
+        if (fails && time.chance(0.4)) {
+            throw new ConnectException("the node cannot be reached");
+        }
+        if (fails && time.chance(0.6)) {
+            return InProcessResponse.of(sent, Answer.problem(503, "store-unavailable"), Map.of());
+        }
+        HttpResponse<byte[]> response =
+                answer(sent, Request.of(sent.method(), sent.uri(), caller, InProcessResponse.bodyOf(sent)));
+        travel(network);
+        if (fails) {
+            throw new IOException("the answer was lost");
+        }
+        return response;
+    }
+
+    private void travel(SimulatedNetwork network) {
+        if (time.depth() < MOST_WAITING) {
+            time.pass(time.upTo(network.longestDelay));
+        }
+    }
+
+    private HttpResponse<byte[]> answer(HttpRequest sent, Request request) {
+        List<String> path = request.path();
+        if (path.equals(List.of("nodes"))) {
+            BusNodes nodes = new BusNodes(List.of(new BusNode("simulated", URL, BUS)));
+            return InProcessResponse.of(sent, Answer.object(200, nodes::writeFields), Map.of());
+        }
+        Optional<SimulatedRoom> room = Optional.of(path)
+                .filter(parts -> parts.size() > 2 && parts.get(0).equals("rooms"))
+                .map(parts -> rooms.get(new RoomId(parts.get(1))))
+                .filter(named -> named.hasMember(request.caller()));
+        if (room.isPresent() && path.get(2).equals("history")) {
+            return page(sent, room.get().history(), request.query());
+        }
+        Answer answer = routes.answer(request);
+        if (!request.method().equals("GET") && answer.status() < 300) {
+            room.ifPresent(this::changed);
+        }
+        return InProcessResponse.of(sent, answer, Map.of());
+    }
+
+    /** @param query like {@code after=3&limit=1000} */
+    private static HttpResponse<byte[]> page(HttpRequest sent, SimulatedHistory history, String query) {
+        String[] parts = query.split("[=&]", -1);
+        long after = Math.max(Long.parseLong(parts[1]), history.first() - 1);
+        List<StoredFrame> frames = history.kept().stream()
+                .map(SimulatedHistory.Entry::frame)
+                .filter(frame -> frame.position() > after)
+                .limit(Math.min(FRAMES_OF_PAGE, Long.parseLong(parts[3])))
+                .toList();
+        ByteArrayOutputStream records = new ByteArrayOutputStream();
+        frames.forEach(frame -> records.writeBytes(encode(frame)));
+        return InProcessResponse.of(
+                sent,
+                new Answer(200, "application/vnd.unibus.history", records.toByteArray()),
+                Map.of(
+                        "Unibus-First-Sequence", history.first(),
+                        "Unibus-Last-Sequence", history.last(),
+                        "Unibus-Through-Sequence", after + frames.size()));
+    }
+
+    private static byte[] encode(StoredFrame frame) {
+        byte[] id = frame.messageId().getBytes(US_ASCII);
+        return ByteBuffer.allocate(8 + 8 + 2 + id.length + 4 + frame.bytes().length)
+                .putLong(frame.position())
+                .putLong(frame.storedAt().toEpochMilli())
+                .putShort((short) id.length)
+                .put(id)
+                .putInt(frame.bytes().length)
+                .put(frame.bytes())
+                .array();
+    }
+}

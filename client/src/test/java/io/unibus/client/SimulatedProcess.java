@@ -1,0 +1,107 @@
+package io.unibus.client;
+
+import io.unibus.client.internal.runtime.ClientRuntime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/** One run of a client in simulated time: it can be paused or killed, its handlers can be busy, and its clock wrong. */
+final class SimulatedProcess implements ClientRuntime {
+    private static final Duration LONGEST_WAIT_FOR_THREAD = Duration.ofMillis(2);
+
+    private final SimulatedTime time;
+    private final List<Runnable> held = new ArrayList<>();
+    private final Runnable onFatal;
+    private Duration clockError = Duration.ZERO;
+    private long busyUntil;
+    private boolean isPaused;
+    private boolean hasEnded;
+
+    /** @param onFatal called when the client ends itself after a fault */
+    SimulatedProcess(SimulatedTime time, Runnable onFatal) {
+        this.time = time;
+        this.onFatal = onFatal;
+    }
+
+    void pause() {
+        isPaused = true;
+    }
+
+    void resume() {
+        isPaused = false;
+        held.forEach(task -> schedule(Duration.ZERO, task));
+        held.clear();
+    }
+
+    boolean isRunning() {
+        return !isPaused && !hasEnded;
+    }
+
+    /** Occupies the threads of handlers for some time. */
+    void keepBusy(Duration duration) {
+        busyUntil = time.nanos() + duration.toNanos();
+    }
+
+    void setClockError(Duration error) {
+        clockError = error;
+    }
+
+    /** Runs a task now, or when the pause has ended. */
+    void run(Runnable task) {
+        if (isPaused) {
+            held.add(task);
+        } else if (!hasEnded) {
+            task.run();
+        }
+    }
+
+    @Override
+    public Instant instant() {
+        return time.instant().plus(clockError);
+    }
+
+    @Override
+    public long nanoTime() {
+        return time.nanos();
+    }
+
+    @Override
+    public double jitter() {
+        return time.random().nextDouble();
+    }
+
+    @Override
+    public Executor executor(Work work) {
+        return task -> {
+            long busy = work == Work.HANDLERS ? Math.max(0, busyUntil - time.nanos()) : 0;
+            schedule(time.upTo(LONGEST_WAIT_FOR_THREAD).plusNanos(busy), task);
+        };
+    }
+
+    @Override
+    public void runApart(Runnable task) {
+        onFatal.run();
+        schedule(Duration.ZERO, task);
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+        time.after(delay, () -> run(task));
+    }
+
+    @Override
+    public boolean await(BooleanSupplier condition, Duration limit) {
+        return time.passUntil(condition, limit);
+    }
+
+    @Override
+    public void signal() {}
+
+    @Override
+    public void shutDown(Duration limit) {
+        hasEnded = true;
+    }
+}

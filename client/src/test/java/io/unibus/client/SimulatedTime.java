@@ -1,0 +1,98 @@
+package io.unibus.client;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.Queue;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The clock, the events and the random choices of one simulation. Events run on the calling thread in the order of their
+ * times. An event that waits lets the others run meanwhile, so tasks interleave wherever a real one would block.
+ */
+final class SimulatedTime {
+    private static final Instant BEGINNING = Instant.parse("2026-11-21T09:00:00Z");
+
+    private record Event(long time, long number, Runnable action) {}
+
+    private final Queue<Event> events =
+            new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::number));
+    private final List<String> trace = new ArrayList<>();
+    private final Random random;
+    private long now;
+    private long scheduled;
+    private int depth;
+
+    SimulatedTime(long seed) {
+        // The first numbers of neighbouring seeds would be alike.
+        this.random = new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    long nanos() {
+        return now;
+    }
+
+    Instant instant() {
+        return BEGINNING.plusNanos(now);
+    }
+
+    Random random() {
+        return random;
+    }
+
+    boolean chance(double probability) {
+        return random.nextDouble() < probability;
+    }
+
+    Duration upTo(Duration longest) {
+        return Duration.ofNanos(1 + (long) (random.nextDouble() * longest.toNanos()));
+    }
+
+    <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    void after(Duration delay, Runnable action) {
+        events.add(new Event(now + delay.toNanos(), scheduled++, action));
+    }
+
+    /** Returns the number of events that have begun and not ended. */
+    int depth() {
+        return depth;
+    }
+
+    void pass(Duration time) {
+        boolean unused = passUntil(() -> false, time);
+    }
+
+    /** Runs events until a condition holds, and returns false when the limit has passed first. */
+    boolean passUntil(BooleanSupplier condition, Duration limit) {
+        long end = now + limit.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (events.isEmpty() || events.element().time() > end) {
+                now = Math.max(now, end);
+                return false;
+            }
+            Event next = events.remove();
+            now = next.time();
+            depth++;
+            next.action().run();
+            depth--;
+        }
+        return true;
+    }
+
+    /** Adds a line to the trace, which is the same in each run of a seed. */
+    void note(String event) {
+        trace.add(now / 1_000_000 + " ms: " + event);
+    }
+
+    List<String> trace() {
+        return trace;
+    }
+}

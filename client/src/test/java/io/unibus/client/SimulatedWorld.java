@@ -1,0 +1,117 @@
+package io.unibus.client;
+
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.RoomPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+
+/** A node and three peers with real clients, on one thread and in simulated time. The same seed gives the same events. */
+final class SimulatedWorld {
+    /** Long enough for each retry, and for two of the rounds in which a client looks for what it has missed. */
+    private static final Duration SETTLING = Duration.ofSeconds(70);
+
+    private static final HistoryPolicy HISTORY = new HistoryPolicy(Duration.ofDays(1), HistoryPolicy.LEAST_BYTES);
+    private static final List<Identity> IDENTITIES = LongStream.range(0, 3)
+            .mapToObj(seed -> Identity.generate(new SeededRandom(seed)))
+            .toList();
+
+    final SimulatedTime time;
+    final SimulatedNode node;
+
+    /** The owner of all rooms. */
+    final SimulatedPeer alice;
+
+    final SimulatedPeer bob;
+    final SimulatedPeer carol;
+    final List<SimulatedPeer> peers;
+
+    private final SeededRandom secrets;
+
+    SimulatedWorld(long seed) {
+        this.time = new SimulatedTime(seed);
+        this.node = new SimulatedNode(time);
+        this.secrets = new SeededRandom(seed + IDENTITIES.size());
+        this.alice = new SimulatedPeer("alice", IDENTITIES.get(0), time, node);
+        this.bob = new SimulatedPeer("bob", IDENTITIES.get(1), time, node);
+        this.carol = new SimulatedPeer("carol", IDENTITIES.get(2), time, node);
+        this.peers = List.of(alice, bob, carol);
+    }
+
+    static RoomPolicy withHistory(boolean isEncrypted) {
+        return new RoomPolicy(isEncrypted).withHistory(HISTORY);
+    }
+
+    /** Adds a room that all peers have joined. */
+    SimulatedRoom addRoom(RoomPolicy policy) {
+        FakeRoom control = FakeRoom.madeBy(alice.identity, policy, secrets);
+        for (SimulatedPeer member : List.of(bob, carol)) {
+            if (policy.encrypted()) {
+                control.joinBy(alice.identity, member.endpoint(), MemberRole.MEMBER);
+            } else {
+                control.put(member.endpoint(), MemberRole.MEMBER);
+            }
+        }
+        SimulatedRoom room = node.add(control);
+        peers.forEach(peer -> peer.join(room));
+        return room;
+    }
+
+    /** Starts peers, and lets them subscribe. */
+    void start(List<SimulatedPeer> started) {
+        started.forEach(SimulatedPeer::start);
+        time.pass(Duration.ofSeconds(1));
+    }
+
+    /** Replaces the key as another process of the owner does. */
+    void rekey(SimulatedRoom room) {
+        var unused = room.control().rekeyBy(alice.identity, secrets);
+        time.note("the room is in epoch " + room.control().epoch());
+        node.changed(room);
+    }
+
+    /** Removes a member as another process of the owner does. */
+    void remove(SimulatedRoom room, SimulatedPeer member) {
+        member.note("is removed");
+        if (room.policy().encrypted()) {
+            var unused = room.control().rekeyBy(alice.identity, secrets, member.endpoint());
+        } else {
+            room.control().leave(member.endpoint());
+        }
+        node.changed(room);
+    }
+
+    /** Cuts the link of a peer, which connects again if its network lets it. */
+    void cut(SimulatedPeer peer) {
+        peer.note("is cut off");
+        node.bus().cut(peer.endpoint());
+    }
+
+    /** Restarts the node with the last copy of a history. The room's members and keys stay. */
+    void restore(SimulatedRoom room) {
+        node.bus().restart();
+        room.history().restore();
+    }
+
+    /** Ends all faults, starts the peers that do not run, and lets everything come to rest. */
+    void settle() {
+        time.note("all faults end");
+        for (SimulatedPeer peer : peers) {
+            peer.network.heal();
+            peer.process().resume();
+            peer.process().setClockError(Duration.ZERO);
+        }
+        peers.stream().filter(peer -> !peer.isStarted()).forEach(SimulatedPeer::start);
+        time.pass(SETTLING);
+    }
+
+    /** Returns the promises that were broken so far. Call it after {@link #settle}. */
+    List<String> brokenPromises() {
+        List<String> broken = new ArrayList<>();
+        peers.forEach(peer -> peer.faults.forEach(fault -> broken.add(peer.name + " " + fault)));
+        node.rooms().forEach(room -> broken.addAll(new PromiseJudge(room, peers).judge()));
+        return broken;
+    }
+}
