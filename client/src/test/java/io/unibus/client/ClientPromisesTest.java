@@ -129,6 +129,25 @@ final class ClientPromisesTest {
         });
     }
 
+    @Test
+    void aGapBetweenFramesFromBeforeARestoreDoesNotHideIt() {
+        SimulatedRoom room = startIn(withHistory(false));
+        bob.process().keepBusy(Duration.ofMinutes(1));
+        say(alice, room, "gone");
+        bob.network.deliveryLoss = 1;
+        say(alice, room, "missed", "missed too");
+        bob.network.heal();
+        say(alice, room, "behind the gap");
+
+        world.restore(room);
+        world.time.pass(Duration.ofSeconds(1));
+        say(alice, room, "one", "two");
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("gone", "one", "two");
+        assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 1));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aFrameThatExpiresBeforeItsSenderFindsItFailsAsUnknown(boolean isEncrypted) {

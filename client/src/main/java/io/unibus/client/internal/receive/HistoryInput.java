@@ -79,14 +79,17 @@ public final class HistoryInput implements FrameInput {
         }
     }
 
-    /** Returns the cursor at the end, which begins at this position if there is none. */
+    /**
+     * Returns the cursor at the end, which begins at this position if there is none. If it is behind the position, it is
+     * verified too: the frames that it has taken may have waited since before a restore, and pages come from after it.
+     */
     private HistoryCursor verifiedEnd(long position) {
         if (end.isEmpty()) {
             end = Optional.of(
                     new HistoryCursor(context, parts.codec().followingEnd(), position, position, Optional.empty()));
             isInDoubt = false;
         }
-        if (isInDoubt) {
+        if (isInDoubt || end.get().position() < position) {
             long unused = verify(end.get());
         }
         return end.get();
