@@ -148,6 +148,25 @@ final class ClientPromisesTest {
         assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 1));
     }
 
+    @Test
+    void aHistoryThatWasReadWithoutALinkIsVerifiedOnTheNextOne() {
+        SimulatedRoom room = startIn(withHistory(false));
+        bob.network.reachesBus = false;
+        world.cut(bob);
+        say(alice, room, "gone");
+        world.time.pass(Duration.ofMinutes(1));
+
+        world.restore(room);
+        bob.network.requestFailure = 1;
+        bob.network.reachesBus = true;
+        world.time.pass(Duration.ofSeconds(5));
+        say(alice, room, "one", "two");
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("gone", "one", "two");
+        assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 1));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aFrameThatExpiresBeforeItsSenderFindsItFailsAsUnknown(boolean isEncrypted) {

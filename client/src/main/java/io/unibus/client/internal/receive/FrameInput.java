@@ -28,6 +28,9 @@ public interface FrameInput {
     /** Handles the loss of the link, before any frame of the next one arrives. */
     default void disconnected() {}
 
+    /** Handles that the bus has granted the lane on a link, on which frames may have arrived already. Never blocks. */
+    default void granted() {}
+
     /** Looks for frames that the bus has not delivered. Never blocks. */
     default void checkEnd() {}
 

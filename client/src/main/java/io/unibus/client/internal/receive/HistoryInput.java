@@ -35,6 +35,7 @@ public final class HistoryInput implements FrameInput {
     private final MarkKeeper marks;
     private final Set<MessageSubscriber> unreleased = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
+    private final AtomicBoolean isBetweenLinks = new AtomicBoolean();
 
     /** The cursor at the end; empty until a frame or a subscriber says where that is. */
     private Optional<HistoryCursor> end = Optional.empty();
@@ -53,6 +54,7 @@ public final class HistoryInput implements FrameInput {
 
     @Override
     public void arrived(BusMessage message) {
+        noteLink();
         StoredFrame frame = new StoredFrame(
                 message.position(),
                 message.storedAt().orElseGet(parts.runtime()::instant),
@@ -140,7 +142,21 @@ public final class HistoryInput implements FrameInput {
 
     @Override
     public void disconnected() {
+        isBetweenLinks.set(true);
         parts.inbox().add(() -> isInDoubt = true);
+    }
+
+    @Override
+    public void granted() {
+        noteLink();
+        checkEnd();
+    }
+
+    /** Puts the end in doubt again on a new link, since a restore may have followed what was verified without one. */
+    private void noteLink() {
+        if (isBetweenLinks.compareAndSet(true, false)) {
+            parts.inbox().add(() -> isInDoubt = true);
+        }
     }
 
     @Override

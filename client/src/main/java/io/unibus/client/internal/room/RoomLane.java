@@ -185,7 +185,7 @@ public final class RoomLane implements GrantedSubject {
             chain.doubt();
         }
         grantedOn.set(link);
-        input.checkEnd();
+        input.granted();
         output.granted();
         wake();
     }
