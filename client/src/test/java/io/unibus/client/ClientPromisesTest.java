@@ -167,6 +167,25 @@ final class ClientPromisesTest {
         assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 1));
     }
 
+    @Test
+    void framesFromBeforeARestoreAreNotTakenOnceItIsKnown() {
+        SimulatedRoom room = startIn(withHistory(false));
+        bob.process().keepBusy(Duration.ofMinutes(1));
+        say(alice, room, "gone");
+        bob.network.deliveryLoss = 1;
+        say(alice, room, "missed");
+        bob.network.heal();
+        say(alice, room, "would follow two");
+
+        world.restore(room);
+        world.time.pass(Duration.ofSeconds(1));
+        say(alice, room, "one", "two");
+
+        settle();
+        assertThat(bob.texts(room)).containsExactly("gone", "one", "two");
+        assertThat(bob.losses).containsExactly(new MessageLoss(room.id(), ROLLED_BACK, 1));
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aFrameThatExpiresBeforeItsSenderFindsItFailsAsUnknown(boolean isEncrypted) {

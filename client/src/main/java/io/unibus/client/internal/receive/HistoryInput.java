@@ -19,6 +19,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
@@ -36,6 +37,9 @@ public final class HistoryInput implements FrameInput {
     private final Set<MessageSubscriber> unreleased = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isCheckScheduled = new AtomicBoolean();
     private final AtomicBoolean isBetweenLinks = new AtomicBoolean();
+
+    /** The number of times that the history was found to have gone back. */
+    private final AtomicInteger rollbacks = new AtomicInteger();
 
     /** The cursor at the end; empty until a frame or a subscriber says where that is. */
     private Optional<HistoryCursor> end = Optional.empty();
@@ -61,20 +65,23 @@ public final class HistoryInput implements FrameInput {
                 message.id(),
                 message.bytes());
         FramePlace place = FramePlace.of(frame, false, parts.runtime().nanoTime());
+        int rollbacksBefore = rollbacks.get();
         parts.inbox()
                 .addFrame(
                         message.bytes().length + message.id().length(),
-                        ClientFailures.despiteRefusals(() -> receive(frame, place)),
+                        ClientFailures.despiteRefusals(() -> receive(frame, place, rollbacksBefore)),
                         dropped -> checkEnd());
     }
 
-    private void receive(StoredFrame frame, FramePlace place) {
+    /** A frame that has waited while the history went back may be gone from it, so only the history says what is there. */
+    private void receive(StoredFrame frame, FramePlace place, int rollbacksBefore) {
         HistoryCursor cursor = verifiedEnd(frame.position() - 1);
-        readUntil(cursor, frame.position() - 1);
+        boolean mayBeGone = rollbacks.get() != rollbacksBefore;
+        readUntil(cursor, mayBeGone ? frame.position() : frame.position() - 1);
         if (parts.dispatcher().isStopped()) {
             return;
         }
-        if (frame.position() == cursor.position() + 1) {
+        if (!mayBeGone && frame.position() == cursor.position() + 1) {
             deliver(cursor, cursor.take(frame, place));
         } else if (frame.position() > cursor.position()) {
             checkEndLater();
@@ -102,6 +109,7 @@ public final class HistoryInput implements FrameInput {
         HistoryCursor.Verification found = cursor.verify(true);
         isInDoubt = false;
         if (found.wentBack()) {
+            rollbacks.incrementAndGet();
             parts.dispatcher().subscribers().forEach(subscriber -> subscriber.rewindTo(cursor.position()));
         }
         return found.last();
