@@ -99,7 +99,7 @@ final class SimulatedHistory {
     }
 
     long first() {
-        return expired + 1;
+        return expired + 1L;
     }
 
     long last() {
