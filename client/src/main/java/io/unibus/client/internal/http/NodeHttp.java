@@ -5,6 +5,7 @@ import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
+import io.unibus.client.internal.runtime.ElasticPool;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Headers;
 import io.unibus.protocol.MalformedException;
@@ -20,6 +21,10 @@ import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -31,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * nothing. Thread-safe.
  */
 public final class NodeHttp {
+    private static final int EXCHANGE_THREADS = 3;
+    private static final int EXCHANGE_IDLE_SECONDS = 2;
     private static final byte[] NO_BODY = {};
     private static final String JSON = "application/json";
     /** Part of Java's message for an answer that is not HTTP, such as a TLS alert. */
@@ -71,6 +78,7 @@ public final class NodeHttp {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
+                .executor(exchangeThreads())
                 .connectTimeout(connectTimeout);
         if (url.getScheme().equalsIgnoreCase("https")) {
             tls.ifPresent(builder::sslContext);
@@ -79,6 +87,19 @@ public final class NodeHttp {
         }
         HttpClient http = builder.build();
         return request -> http.send(request, BoundedBody.handler(requestTimeout));
+    }
+
+    /** Returns a few threads that end when they are idle. Java's own pool starts some for each request that is under way. */
+    private static Executor exchangeThreads() {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                EXCHANGE_THREADS,
+                EXCHANGE_THREADS,
+                EXCHANGE_IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                ElasticPool.named("unibus-http"));
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
     }
 
     /**

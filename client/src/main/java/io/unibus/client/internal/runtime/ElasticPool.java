@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * task ends, the threads are blocked, and the pool doubles up to a second limit: so some slow handlers do not stop all
  * rooms. It shrinks when they have returned. Discards tasks after its shutdown. Thread-safe.
  */
-final class ElasticPool implements Executor {
+public final class ElasticPool implements Executor {
     private static final int IDLE_SECONDS = 30;
     private static final int STALL_MILLIS = 250;
 
@@ -42,7 +42,7 @@ final class ElasticPool implements Executor {
     }
 
     /** Returns a factory of daemon threads that are numbered under a name. */
-    static ThreadFactory named(String name) {
+    public static ThreadFactory named(String name) {
         AtomicInteger count = new AtomicInteger();
         return work -> {
             Thread thread = new Thread(work, name + "-" + count.incrementAndGet());

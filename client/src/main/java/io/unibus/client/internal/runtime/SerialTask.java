@@ -49,6 +49,11 @@ public final class SerialTask {
         submit();
     }
 
+    /** Tells, from within the task, that the present run serves all requests so far. That spares a change of threads. */
+    synchronized void forgetRequests() {
+        state = State.RUNNING;
+    }
+
     /** Returns whether a thread is in the task. If not, the caller sees everything that the task has written. */
     public synchronized boolean isRunning() {
         return state == State.RUNNING || state == State.RUNNING_AND_REQUESTED;

@@ -47,6 +47,9 @@ public final class TaskQueue {
 
     private void runSome() {
         for (int done = 0; done < TURN; done++) {
+            if (waiting.isEmpty()) {
+                drain.forgetRequests(); // before the last look
+            }
             Entry next = waiting.peek();
             if (next == null || !next.gate().isDone()) {
                 return;
