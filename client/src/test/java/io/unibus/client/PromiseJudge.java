@@ -107,7 +107,7 @@ final class PromiseJudge {
         }
     }
 
-    /** A frame is refused because of earlier ones, so either verdict is right once those may have expired. */
+    /** Allows either verdict on a frame once the earlier ones, for which it is refused, may have expired. */
     private boolean mayBeAccepted(Entry entry) {
         return entry.isAccepted()
                 || history.everExpired().stream().anyMatch(gone -> gone.position() < entry.position());
@@ -209,7 +209,7 @@ final class PromiseJudge {
                 peer.name + " was told of more expired frames than there are");
     }
 
-    /** Without a history a reader may miss messages, but gets those of one sender once and in order. */
+    /** Requires that a reader without a history, which may miss messages, gets those of one sender once and in order. */
     private void judgeLiveReader(SimulatedPeer peer) {
         List<String> got = peer.texts(room);
         for (SimulatedPeer sender : peers) {

@@ -99,7 +99,7 @@ final class SimulatedBus {
         private final Wire up = new Wire();
         private final Wire down = new Wire();
 
-        /** Whether the client takes the link for open. It learns of a cut with a delay. */
+        /** True while the client takes the link for open. It learns of a cut with a delay. */
         private boolean isOpen = true;
 
         private boolean isCut;

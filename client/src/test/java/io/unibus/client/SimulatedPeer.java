@@ -54,7 +54,7 @@ final class SimulatedPeer {
     final List<MessageLoss> losses = new ArrayList<>();
     final List<RefusedFrame> refusals = new ArrayList<>();
 
-    /** What went wrong in its client. An exception would be caught there. */
+    /** The faults of its client. An exception would be caught there. */
     final List<String> faults = new ArrayList<>();
 
     /** The positions that its saved reader had passed when it was killed, without having stored their anchor yet. */

@@ -73,7 +73,7 @@ public final class HistoryInput implements FrameInput {
                         dropped -> checkEnd());
     }
 
-    /** A frame that has waited while the history went back may be gone from it, so only the history says what is there. */
+    /** Takes a frame of the bus. One that has waited while the history went back may be gone from it, so only the history says what is there. */
     private void receive(StoredFrame frame, FramePlace place, int rollbacksBefore) {
         HistoryCursor cursor = verifiedEnd(frame.position() - 1);
         boolean mayBeGone = rollbacks.get() != rollbacksBefore;
