@@ -187,7 +187,7 @@ public final class Node {
 
     private static String remedy(Throwable failure) {
         if (failure instanceof LinkageError) {
-            return "the jar was replaced while the node ran from it; start the node again";
+            return "the jar was overwritten while this node ran from it; start the node again";
         }
         return isOutOfThreads(failure)
                 ? "raise the limit of processes and threads (ulimit -u, or TasksMax= of the service), and start the node"
