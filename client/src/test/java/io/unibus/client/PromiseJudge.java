@@ -155,8 +155,7 @@ final class PromiseJudge {
         long expired = 0;
         for (Entry entry : history.entries()) {
             boolean isDue = entry.isAccepted() && entry.position() > reader.after() && !isOfRemoved(entry, peer);
-            boolean wasGot = got.containsKey(entry) && got.get(entry).containsAll(texts(entry));
-            if (isDue && !wasGot && !mayHideRestore(entry, peer)) {
+            if (isDue && !wasGot(entry, got) && !mayHideRestore(entry, peer)) {
                 require(history.everExpired().contains(entry), who + " never got " + entry + " " + texts(entry));
                 expired++;
             }
@@ -175,6 +174,13 @@ final class PromiseJudge {
                                         .count()
                                 > 0,
                 who + " was not told that the history went back");
+    }
+
+    /** Counts a frame that a reader got before a restore discarded it, if its sender then stored it again. */
+    private boolean wasGot(Entry entry, Map<Entry, Set<String>> got) {
+        return got.entrySet().stream()
+                .anyMatch(read -> read.getKey().frameId().equals(entry.frameId())
+                        && read.getValue().containsAll(texts(entry)));
     }
 
     private boolean mayHideRestore(Entry entry, SimulatedPeer peer) {

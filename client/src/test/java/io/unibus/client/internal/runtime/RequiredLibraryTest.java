@@ -34,6 +34,7 @@ final class RequiredLibraryTest {
     void onlyMethodsOfTheOldestBouncyCastleAreCalled() {
         JavaClasses library = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(location -> !location.contains("-tests.jar"))
                 .importPackages("io.unibus.client", "io.unibus.protocol");
 
         assertThat(library.stream()
