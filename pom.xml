@@ -519,6 +519,19 @@
       <properties>
         <excluded.tests>exhaustive</excluded.tests>
       </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <unibus.simulation.seeds>1000</unibus.simulation.seeds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- All tests: also the variants of each fault, and more repetitions. -->
@@ -533,6 +546,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
+                <unibus.simulation.seeds>1000</unibus.simulation.seeds>
                 <unibus.store.rounds.factor>4</unibus.store.rounds.factor>
               </systemPropertyVariables>
             </configuration>

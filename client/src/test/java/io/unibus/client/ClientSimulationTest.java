@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ClientSimulationTest {
     private static final long FIRST_SEED = Long.getLong("unibus.seed", 1);
     private static final int SEEDS =
-            Integer.getInteger("unibus.simulation.seeds", System.getProperty("unibus.seed") == null ? 1_000 : 1);
+            Integer.getInteger("unibus.simulation.seeds", System.getProperty("unibus.seed") == null ? 200 : 1);
 
     @Test
     @Tag("thorough")

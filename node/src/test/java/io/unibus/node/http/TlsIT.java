@@ -52,12 +52,14 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a complete node with TLS for HTTP and bus, with clients of the JDK, of NATS and of unibus. */
 @Timeout(120)
+@Tag("long")
 final class TlsIT {
     private static final byte HANDSHAKE = 22;
     private static final int ALERT = 21;
