@@ -280,6 +280,7 @@ final class ClusterIdentityIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void nodeDoesNotJoinOldCopiesOfTheOtherDisks() {
         Cluster cluster = clusterWithOldCopiesOfTwoDisks();
         ClusterNode newest = cluster.node(1);

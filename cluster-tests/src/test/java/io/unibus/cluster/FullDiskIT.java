@@ -72,6 +72,7 @@ final class FullDiskIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void theOthersGoOnAndTheNodeHealsWhenThereIsSpaceAgain() throws IOException {
         scenario.expectError("no space left on device");
         scenario.expectError("JetStream out of "); // resources, or file resources

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that the number of replicas changes in place, with records in the buckets and during writes. */
-@Tag("long")
+@Tag("exhaustive")
 @Tag("alone")
 final class ReplicaGrowthIT {
     private static final int CLIENTS = 3;
@@ -29,7 +29,6 @@ final class ReplicaGrowthIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void threeBecomeFiveAndThreeAgain() {
         Cluster cluster = growUnderWrites(5, Settings.records() / 10, 3, 5);
         try (Replicas replicas = Replicas.of(cluster)) {
