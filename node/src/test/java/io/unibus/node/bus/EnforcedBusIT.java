@@ -30,12 +30,14 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a complete node with bus-auth {@code enforce}, using plain NATS clients. */
 @Timeout(120)
+@Tag("long")
 final class EnforcedBusIT {
     private static final Duration SOON = Duration.ofSeconds(1);
     private static final Duration WHILE = Duration.ofMillis(200);
