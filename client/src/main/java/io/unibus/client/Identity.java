@@ -9,9 +9,12 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An endpoint's Ed25519 key pair. Stored in a file of mode 0600 with one line, the seed in NKey form ({@code SU…}).
@@ -26,6 +29,7 @@ public final class Identity {
 
     private final Ed25519PrivateKeyParameters privateKey;
     private final Endpoint endpoint;
+    private final AtomicReference<byte @Nullable []> x25519PublicKey = new AtomicReference<>();
 
     private Identity(byte[] seed) {
         try {
@@ -100,6 +104,12 @@ public final class Identity {
         Arrays.fill(seed, (byte) 0);
         Arrays.fill(hash, (byte) 0);
         return scalar;
+    }
+
+    /** Returns the X25519 public key, not copied. It is kept, since it costs as much as to open a sealed key with it. */
+    byte[] x25519PublicKey() {
+        return Objects.requireNonNull(x25519PublicKey.updateAndGet(
+                known -> known == null ? Curve25519Map.toX25519(endpoint.publicKey()) : known));
     }
 
     private char[] seedText() {

@@ -51,7 +51,7 @@ public final class RoomSecret {
         byte[] info = new KeyBinding(room, epoch, envelope.author(), recipient.endpoint()).info();
         byte[] privateKey = recipient.x25519PrivateKey();
         try {
-            byte[] publicKey = x25519PublicKey(recipient.endpoint());
+            byte[] publicKey = recipient.x25519PublicKey();
             return new RoomSecret(Hpke.open(privateKey, publicKey, info, envelope.sealed()));
         } catch (InvalidCipherTextException e) {
             throw new SealingException(

@@ -56,7 +56,7 @@ public final class SealedStream {
         }
         byte[] privateKey = recipient.x25519PrivateKey();
         try {
-            byte[] publicKey = RoomSecret.x25519PublicKey(recipient.endpoint());
+            byte[] publicKey = recipient.x25519PublicKey();
             return new DecryptingInput(
                     in, Hpke.recipient(privateKey, publicKey, info(recipient.endpoint()), encapsulated));
         } catch (InvalidCipherTextException e) {

@@ -49,7 +49,7 @@ public final class UnibusClient implements AutoCloseable {
      *
      * @param url of any node, like {@code http://127.0.0.1:8420}
      * @throws IdentityException when the file is missing, accessible to others, or holds no seed
-     * @throws StateDirectoryException when another process uses the identity, or its stored state is damaged
+     * @throws StateDirectoryException when its stored state is damaged, or a client of release 0.1 uses it
      * @throws UnreachableException when no node answers
      * @throws RevokedException when the identity is not on the allowlist
      */

@@ -3,9 +3,12 @@ package io.unibus.protocol.frame;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import java.time.Instant;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /**
  * Decides which frames of one room are accepted: those that follow all rules. Cheap checks come first, decryption and
@@ -17,6 +20,8 @@ import java.util.Map;
  */
 public final class FrameReceiver implements AutoCloseable {
     private static final int MAX_OPENERS = 1_024;
+    /** The number of frames that one thread opens ahead in one piece, which is worth a change of threads. */
+    private static final int AHEAD_SHARE = 32;
 
     private final KnownChain chain;
     private final FrameKeySource keys;
@@ -25,6 +30,8 @@ public final class FrameReceiver implements AutoCloseable {
     /** The cached openers, least recently used first. */
     private final Map<OpenerKey, FrameOpener> openers = new LinkedHashMap<>(16, 0.75f, true);
 
+    /** The frames that were opened ahead, by their arrays. */
+    private final IdentityHashMap<byte[], OpenedFrame> openedAhead = new IdentityHashMap<>();
     /** The current epoch when outdated epochs were last forgotten. */
     private long lastCleanupEpoch;
 
@@ -89,6 +96,32 @@ public final class FrameReceiver implements AutoCloseable {
         return receiveInOrder(frame, progress, progress::requireCurrentEpoch);
     }
 
+    /**
+     * Decrypts frames that will be received next and verifies their signatures, on this thread and those of the common {@link
+     * java.util.concurrent.ForkJoinPool}. That saves time later, and changes no decision. Replaces the frames of the last call.
+     */
+    public synchronized void openAhead(List<SealedFrame> frames) {
+        openedAhead.clear();
+        int shares = frames.size() / AHEAD_SHARE;
+        IntStream.range(0, shares)
+                .parallel()
+                .mapToObj(share -> openApart(frames.subList(share * AHEAD_SHARE, (share + 1) * AHEAD_SHARE)))
+                .toList()
+                .forEach(openedAhead::putAll);
+    }
+
+    private IdentityHashMap<byte[], OpenedFrame> openApart(List<SealedFrame> frames) {
+        IdentityHashMap<byte[], OpenedFrame> opened = new IdentityHashMap<>();
+        try (FrameReceiver apart = new FrameReceiver(chain, keys, replays)) {
+            for (SealedFrame frame : frames) {
+                opened.put(frame.array(), apart.open(frame));
+            }
+        } catch (FrameRefusedException e) {
+            return opened; // that frame and the rest are opened in their turn
+        }
+        return opened;
+    }
+
     private ReceivedFrame receiveInOrder(SealedFrame frame, EpochProgress progress, EpochRule rule)
             throws FrameRefusedException {
         ReceivedFrame received = decide(frame, rule);
@@ -145,6 +178,10 @@ public final class FrameReceiver implements AutoCloseable {
     }
 
     private OpenedFrame open(SealedFrame frame) throws FrameRefusedException {
+        OpenedFrame ahead = openedAhead.isEmpty() ? null : openedAhead.remove(frame.array());
+        if (ahead != null) {
+            return ahead;
+        }
         FrameHeader header = frame.header();
         OpenerKey key = new OpenerKey(header.epoch(), header.sender(), header.session());
         FrameOpener opener = openers.get(key);
@@ -201,6 +238,7 @@ public final class FrameReceiver implements AutoCloseable {
     public synchronized void close() {
         openers.values().forEach(FrameOpener::close);
         openers.clear();
+        openedAhead.clear();
     }
 
     @Override

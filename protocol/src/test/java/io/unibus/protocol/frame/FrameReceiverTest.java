@@ -8,6 +8,7 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.chain.TestPeer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -321,6 +322,32 @@ final class FrameReceiverTest {
         int before = derivations.get();
         receive(new ForgedFrame(room, ALICE).session("kept").number(2));
         assertThat(derivations).hasValue(before);
+    }
+
+    @Test
+    void openingAheadChangesNoDecision() throws FrameRefusedException {
+        List<SealedFrame> frames = new ArrayList<>();
+        for (int number = 1; number <= 100; number++) {
+            ForgedFrame frame = new ForgedFrame(room, ALICE).number(number == 20 ? 19 : number);
+            frames.add((number == 40 ? frame.signedBy(BOB) : frame).sealed());
+        }
+        receiver.openAhead(frames);
+        int before = derivations.get();
+        for (int number = 1; number <= 100; number++) {
+            SealedFrame frame = frames.get(number - 1);
+            if (number == 20 || number == 40) {
+                assertRefused(
+                        number == 20 ? FrameRefusal.REPLAYED : FrameRefusal.SIGNATURE_WRONG,
+                        () -> receiver.receivePast(frame, missed));
+            } else {
+                assertThat(receiver.receivePast(frame, missed).header()).isEqualTo(frame.header());
+            }
+            if (number < 40) {
+                assertThat(derivations)
+                        .as("frames that were opened ahead need no key")
+                        .hasValue(before);
+            }
+        }
     }
 
     private void rekey() {

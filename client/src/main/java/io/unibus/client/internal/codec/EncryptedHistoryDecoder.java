@@ -9,6 +9,7 @@ import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.FrameRules;
 import io.unibus.protocol.frame.ReplayGuard;
 import io.unibus.protocol.frame.SealedFrame;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,6 +55,19 @@ final class EncryptedHistoryDecoder implements HistoryDecoder {
         hasAccepted = true;
         gaps.note(frame.header());
         return messages;
+    }
+
+    @Override
+    public void prepare(List<StoredFrame> next) {
+        List<SealedFrame> frames = new ArrayList<>();
+        for (StoredFrame stored : next) {
+            try {
+                frames.add(SealedFrame.parse(stored.bytes()));
+            } catch (FrameRefusedException e) {
+                // It is refused and reported in its turn.
+            }
+        }
+        receiver.openAhead(frames);
     }
 
     /**

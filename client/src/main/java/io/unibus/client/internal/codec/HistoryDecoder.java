@@ -18,6 +18,9 @@ public interface HistoryDecoder extends AutoCloseable {
      */
     List<DecodedMessage> decode(StoredFrame frame, FramePlace place) throws FrameRefusedException;
 
+    /** Does for the frames that come next what can be done on several processors. It changes no verdict. */
+    default void prepare(List<StoredFrame> next) {}
+
     /** Returns whether the verdict on a frame may depend on frames before the first one that this decoder was given. */
     default boolean dependsOnEarlier(StoredFrame frame) {
         return false;

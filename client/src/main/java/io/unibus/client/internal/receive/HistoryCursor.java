@@ -169,6 +169,7 @@ final class HistoryCursor implements AutoCloseable {
             handled = fetched.beginning();
         }
         page.addAll(fetched.frames());
+        decoder.prepare(fetched.frames());
         pageThrough = Math.min(fetched.through(), fetched.last());
         pageFetchedAt = context.nanoTime().getAsLong();
         return fetched.hasMore();
