@@ -76,6 +76,17 @@ public final class FrameSender implements AutoCloseable {
         tasks.add(task);
     }
 
+    /** Sends the next frame of a lane, which is then on its way while a task completes the receipts of the previous one. */
+    void sendAndThen(FrameSource source, Runnable task) {
+        tasks.add(() -> {
+            try {
+                sendNext(source);
+            } finally {
+                task.run();
+            }
+        });
+    }
+
     private void sendNext(FrameSource source) {
         awake.remove(source);
         if (sentOn.filter(link -> !link.isOpen()).isPresent()) {

@@ -240,8 +240,7 @@ public final class HistorySender implements FrameSource {
             copies = List.of();
             lateAnswers = 0;
         }
-        sender.execute(() -> outcome.accept(last(sent)));
-        sender.wake(this);
+        sender.sendAndThen(this, () -> outcome.accept(last(sent)));
     }
 
     private void inquire() {
