@@ -126,14 +126,14 @@ paths:
         "409":
           description: |
             The room id or the subject is in use, or the id was that of a deleted room: `room-exists`, `subject-taken`. The
-            histories of all rooms would exceed their limit: `history-full`.
+            histories of all rooms would exceed their limit: `history-full`. Those of the caller, or its rooms, would: `user-limit`.
           content:
             application/problem+json:
               schema:
                 title: CreateRoomConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [room-exists, subject-taken, history-full] } }
+                  - properties: { code: { enum: [room-exists, subject-taken, history-full, user-limit] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -302,7 +302,7 @@ paths:
                 title: RemoveMemberConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [last-owner, chain-conflict] } }
+                  - properties: { code: { enum: [last-owner, chain-conflict, user-limit] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -356,7 +356,7 @@ paths:
                 title: RekeyRoomConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [epoch-conflict, chain-conflict, last-owner, room-not-encrypted] } }
+                  - properties: { code: { enum: [epoch-conflict, chain-conflict, last-owner, room-not-encrypted, user-limit] } }
               examples:
                 conflict:
                   value:
@@ -1702,7 +1702,7 @@ components:
     TooManyRequests:
       description: |
         The caller has signed more requests than the node can remember, or too many requests from its address in its name had no
-        valid signature: wait. `too-many-requests`.
+        valid signature: wait. `too-many-requests`. It has exceeded `--user-max-changes`: `too-many-changes`.
       headers: { Retry-After: { $ref: "#/components/headers/RetryAfter" } }
       content:
         application/problem+json:
@@ -1710,7 +1710,7 @@ components:
             title: TooManyRequestsProblem
             allOf:
               - $ref: "#/components/schemas/Problem"
-              - properties: { code: { enum: [too-many-requests] } }
+              - properties: { code: { enum: [too-many-requests, too-many-changes] } }
     Unavailable:
       description: |
         `store-unavailable`, `quorum-unconfirmed`, `busy`: try again. `store-migrated`: use a node of the cluster to which

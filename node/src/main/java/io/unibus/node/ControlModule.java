@@ -43,7 +43,8 @@ final class ControlModule {
                 denials,
                 auditLog,
                 hints,
-                histories);
+                histories,
+                config.userLimits());
     }
 
     @Provides

@@ -6,6 +6,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainHead;
+import java.util.Optional;
 import java.util.SortedSet;
 
 /** The reason for a refused request, with what it is about. */
@@ -239,6 +240,55 @@ public sealed interface Rejection {
                     + " are in use, but this one needs " + asked
                     + ": delete rooms with history, or ask the node's operator to raise --history-max-bytes or, if the"
                     + " disk is nearly full, to free space on it and restart the node.";
+        }
+    }
+
+    /**
+     * @param option the option of the node that sets the limit
+     * @param needed the number of rooms, or of bytes, that the user would have
+     * @param successor the owner to whom a room would pass; empty if the caller wants to create one
+     */
+    record UserLimit(String option, long limit, long needed, Optional<Endpoint> successor) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.USER_LIMIT;
+        }
+
+        @Override
+        public String detail() {
+            String excess = " would come to " + needed + ", but the node's " + option + " is " + limit;
+            return successor
+                            .map(owner -> "The room would pass to " + owner + ", whose inherited rooms" + excess
+                                    + ": delete the room instead")
+                            .orElse("With this room, yours" + excess + ": delete some of them")
+                    + ", or ask the operator to raise the limit.";
+        }
+    }
+
+    /** Returned while rooms are limited for each user, and a room would pass to an owner who is no user. */
+    record SuccessorUnknown(Endpoint successor) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.USER_LIMIT;
+        }
+
+        @Override
+        public String detail() {
+            return "The room would pass to " + successor + ", who is no user, and so escape the node's"
+                    + " --user-max-rooms and --user-max-history-bytes: remove that owner first, or delete the room.";
+        }
+    }
+
+    record TooManyChanges(long limit) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.TOO_MANY_CHANGES;
+        }
+
+        @Override
+        public String detail() {
+            return "You have requested more changes within a minute than the node's --user-max-changes, which is "
+                    + limit + "; nothing was written: try again in a minute.";
         }
     }
 

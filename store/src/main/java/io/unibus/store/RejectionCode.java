@@ -20,6 +20,7 @@ public enum RejectionCode {
     EPOCH_CONFLICT("epoch-conflict", Kind.CONFLICT),
     CHAIN_CONFLICT("chain-conflict", Kind.CONFLICT),
     HISTORY_FULL("history-full", Kind.CONFLICT),
+    USER_LIMIT("user-limit", Kind.CONFLICT),
     ROOM_WITHOUT_HISTORY("room-without-history", Kind.CONFLICT),
     REKEY_REQUIRED("rekey-required", Kind.CONFLICT),
     ROOM_NOT_ENCRYPTED("room-not-encrypted", Kind.CONFLICT),
@@ -29,7 +30,8 @@ public enum RejectionCode {
     USER_REVOKED("user-revoked", Kind.CONFLICT),
     LAST_ADMIN("last-admin", Kind.CONFLICT),
     KEYS_DO_NOT_COVER_MEMBERS("keys-do-not-cover-members", Kind.INVALID),
-    LINK_DOES_NOT_MATCH("link-does-not-match", Kind.INVALID);
+    LINK_DOES_NOT_MATCH("link-does-not-match", Kind.INVALID),
+    TOO_MANY_CHANGES("too-many-changes", Kind.TOO_FAST);
 
     /** The kind of a reason, which decides the HTTP status. */
     public enum Kind {
@@ -40,7 +42,9 @@ public enum RejectionCode {
         /** The request does not fit the present state; it may fit another. */
         CONFLICT,
         /** The parts of the request contradict each other or the room's rules. */
-        INVALID
+        INVALID,
+        /** The caller has asked too often, and may ask again later. */
+        TOO_FAST
     }
 
     private final String code;

@@ -11,6 +11,7 @@ import io.unibus.protocol.chain.ChainDigest;
 import io.unibus.protocol.chain.ChainHead;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,9 @@ final class RejectionTest {
             new Rejection.ChainConflict(new ChainHead(7, ChainDigest.NONE)),
             new Rejection.LinkDoesNotMatch("no-owner", "No owner would remain."),
             new Rejection.HistoryFull(2, 3, 4),
+            new Rejection.UserLimit("--user-max-rooms", 2, 3, Optional.empty()),
+            new Rejection.SuccessorUnknown(endpoint(1)),
+            new Rejection.TooManyChanges(2),
             new Rejection.RoomWithoutHistory(ROOM),
             new Rejection.RekeyRequired(ROOM),
             new Rejection.RoomNotEncrypted(ROOM),
@@ -53,8 +57,8 @@ final class RejectionTest {
     }
 
     /**
-     * Lists the codes that clients depend on: a change here breaks the HTTP contract. Only {@code user-revoked} occurs
-     * twice: for the caller, and for a user whom the caller names.
+     * Lists the codes that clients depend on: a change here breaks the HTTP contract. Two occur twice: {@code
+     * user-limit}, and {@code user-revoked} for the caller and for a user whom the caller names.
      */
     @Test
     void codesNeverChange() {
@@ -77,6 +81,9 @@ final class RejectionTest {
                         "chain-conflict",
                         "link-does-not-match",
                         "history-full",
+"user-limit",
+"user-limit",
+"too-many-changes",
                         "room-without-history",
                         "rekey-required",
                         "room-not-encrypted",

@@ -45,6 +45,7 @@ public record NodeConfig(
         Duration bootstrapTimeout,
         Duration maxStaleness,
         long historyMaxBytes,
+        UserLimits userLimits,
         DebugMode natsDebug,
         Level logLevel,
         boolean jsonLog,

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.event.Level;
@@ -81,6 +83,7 @@ public final class NodeConfigLoader {
                 option(NodeOption.BOOTSTRAP_TIMEOUT, Duration.ofMinutes(2), NodeConfigLoader::duration),
                 option(NodeOption.AUTHZ_MAX_STALENESS, Duration.ofSeconds(2), NodeConfigLoader::durationOrZero),
                 option(NodeOption.HISTORY_MAX_BYTES, 10L << 30, ByteSize::parse),
+                userLimits(),
                 debugMode(),
                 option(NodeOption.LOG_LEVEL, Level.INFO, NodeConfigLoader::logLevel),
                 option(NodeOption.LOG_FORMAT, false, NodeConfigLoader::isJson),
@@ -144,6 +147,20 @@ public final class NodeConfigLoader {
     private static int defaultReplicas(NodeConfig.ClusterConfig cluster) {
         int nodes = cluster.others().size() + 1;
         return nodes >= 5 ? 5 : 3;
+    }
+
+    private UserLimits userLimits() {
+        return new UserLimits(
+                limit(NodeOption.USER_MAX_ROOMS, NodeConfigLoader::count),
+                limit(NodeOption.USER_MAX_HISTORY_BYTES, ByteSize::parse),
+                limit(NodeOption.USER_MAX_CHANGES, NodeConfigLoader::count));
+    }
+
+    private OptionalLong limit(NodeOption option, ToLongFunction<String> parse) {
+        return option(
+                option,
+                OptionalLong.empty(),
+                text -> text.equals("unlimited") ? OptionalLong.empty() : OptionalLong.of(parse.applyAsLong(text)));
     }
 
     private <T> T option(NodeOption option, T defaultValue, Function<String, T> parse) {
@@ -335,6 +352,13 @@ public final class NodeConfigLoader {
     private static int replicaCount(String text) {
         if (!text.matches("[1-5]")) {
             throw new IllegalArgumentException("it must be a number from 1 to 5; 3 survives the loss of any one node");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static int count(String text) {
+        if (!text.matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException("it must be a whole number from 1 to 999999999");
         }
         return Integer.parseInt(text);
     }

@@ -68,6 +68,9 @@ public enum NodeOption {
             "10G",
             "Maximum total size of the histories of all rooms, such as 500M or 10G; a room that would exceed it is"
                     + " refused."),
+    USER_MAX_ROOMS("N", "unlimited", "Most rooms of a user who is no admin."),
+    USER_MAX_HISTORY_BYTES("SIZE", "unlimited", "Maximum total size of the histories of such a user's rooms."),
+    USER_MAX_CHANGES("N", "unlimited", "Most new rooms, invitations and rekeys of such a user in a minute."),
     LOG_LEVEL("error|warn|info|debug", "info", "Lowest level of log lines on standard error."),
     LOG_FORMAT("text|json", "text", "Format of log lines: text, or one JSON object per line."),
     FEATURE_FLAGS("FILE", "none", "File with the rollout states of features, which `unibus flags` shows."),

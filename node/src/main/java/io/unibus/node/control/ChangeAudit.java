@@ -24,13 +24,13 @@ final class ChangeAudit {
     static final int MOST_REFUSALS_OF_ALL = 200;
 
     private final AuditLog auditLog;
-    private final FailureCounter refusals;
-    private final FailureCounter refusalsOfAll;
+    private final MinuteCounter refusals;
+    private final MinuteCounter refusalsOfAll;
 
     ChangeAudit(AuditLog auditLog, LongSupplier nanoTime) {
         this.auditLog = auditLog;
-        this.refusals = new FailureCounter(nanoTime);
-        this.refusalsOfAll = new FailureCounter(nanoTime);
+        this.refusals = new MinuteCounter(nanoTime);
+        this.refusalsOfAll = new MinuteCounter(nanoTime);
     }
 
     /**
@@ -66,7 +66,7 @@ final class ChangeAudit {
         String source = caller.proof() == AdmittedCaller.Proof.SIGNATURE
                 ? caller.endpoint().nkey()
                 : caller.address();
-        if (refusals.countFailure(source) < MOST_REFUSALS && refusalsOfAll.countFailure("") < MOST_REFUSALS_OF_ALL) {
+        if (refusals.count(source) < MOST_REFUSALS && refusalsOfAll.count("") < MOST_REFUSALS_OF_ALL) {
             write(caller, requested, code, OptionalLong.empty());
         }
     }

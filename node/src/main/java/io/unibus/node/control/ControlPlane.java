@@ -3,6 +3,7 @@ package io.unibus.node.control;
 import io.unibus.node.audit.AskedChange;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
+import io.unibus.node.config.UserLimits;
 import io.unibus.node.history.HistoryPage;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.protocol.AddUserRequest;
@@ -72,6 +73,8 @@ public final class ControlPlane {
     private final ChangeAudit audit;
     private final Consumer<Set<Endpoint>> hints;
     private final RoomHistories histories;
+    private final RoomQuota roomQuota;
+    private final ChangeQuota changeQuota;
 
     /**
      * @param denials counts callers that are not on the allowlist, or were revoked
@@ -88,7 +91,10 @@ public final class ControlPlane {
             DenialCounter denials,
             AuditLog auditLog,
             Consumer<Set<Endpoint>> hints,
-            RoomHistories histories) {
+            RoomHistories histories,
+            UserLimits limits) {
+        this.roomQuota = new RoomQuota(limits, store, mode, histories::budgetedBytes);
+        this.changeQuota = new ChangeQuota(limits.changes(), store, nanoTime);
         this.hints = hints;
         this.histories = histories;
         this.audit = new ChangeAudit(auditLog, nanoTime);
@@ -140,14 +146,14 @@ public final class ControlPlane {
 
     public Outcome<Room> createRoom(AdmittedCaller caller, CreateRoomRequest request) {
         RoomId id = request.roomId().orElseGet(() -> roomIdOf(request));
-        return audited(
+        return counted(
                         caller,
                         AskedChange.ofRoom(id),
                         () -> whileFresh(
                                         caller,
                                         () -> NewRoom.decide(request, id, caller.endpoint(), now())
                                                 .flatMap(created -> links.create(created, request.link())))
-                                .flatMap(created -> commitCreation(caller, created)))
+                                .flatMap(created -> roomQuota.createWithin(caller, created.room(), () -> commitCreation(caller, created))))
                 .map(created -> {
                     histories.created(created.room());
                     hints.accept(created.members().keySet());
@@ -255,7 +261,7 @@ public final class ControlPlane {
                 id,
                 invited,
                 Optional.of(request.role().toString()));
-        return audited(
+        return counted(
                         caller,
                         requested,
                         () -> change(
@@ -285,15 +291,13 @@ public final class ControlPlane {
     }
 
     public Outcome<Room> rekey(AdmittedCaller caller, RoomId id, RekeyRequest request) {
+        Supplier<Outcome<RoomChange>> decision = () -> findAsOwner(caller, id)
+                .flatMap(state -> state.rekey(request, now()))
+                .flatMap(change -> links.change(change, caller.endpoint(), request.link()));
         return audited(
                         caller,
                         AskedChange.ofRekey(id, request.epoch(), request.remove()),
-                        () -> change(
-                                caller,
-                                id,
-                                () -> findAsOwner(caller, id)
-                                        .flatMap(state -> state.rekey(request, now()))
-                                        .flatMap(change -> links.change(change, caller.endpoint(), request.link()))))
+                        () -> changeQuota.runRekey(caller, id, request, () -> change(caller, id, decision)))
                 .map(RoomState::room);
     }
 
@@ -359,6 +363,12 @@ public final class ControlPlane {
     private Outcome<RoomState> audited(
             AdmittedCaller caller, AskedChange requested, Supplier<Outcome<RoomState>> change) {
         return audit.run(caller, requested, change, state -> OptionalLong.of(state.revision()));
+    }
+
+    /** Makes an audited change that counts towards the caller's changes of this minute. */
+    private Outcome<RoomState> counted(
+            AdmittedCaller caller, AskedChange requested, Supplier<Outcome<RoomState>> change) {
+        return audited(caller, requested, () -> changeQuota.run(caller, change));
     }
 
     private Outcome<User> auditedAsAdmin(AdmittedCaller caller, AskedChange requested, Supplier<Outcome<User>> change) {
@@ -428,7 +438,9 @@ public final class ControlPlane {
     }
 
     private Outcome<RoomState> change(AdmittedCaller caller, RoomId id, Supplier<Outcome<RoomChange>> decision) {
-        return change(caller, id, decision, change -> {
+        Supplier<Outcome<RoomChange>> withinQuota =
+                () -> decision.get().flatMap(change -> roomQuota.checkSuccession(caller, change));
+        return change(caller, id, withinQuota, change -> {
             Optional<RoomState> committed = store.commit(change);
             committed.ifPresent(after -> sendHints(change.before(), after));
             return committed;

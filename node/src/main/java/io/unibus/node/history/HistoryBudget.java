@@ -78,7 +78,8 @@ final class HistoryBudget {
                 : Optional.of(new Rejection.HistoryFull(used, size(wanted), mostBytes));
     }
 
-    private long size(HistoryPolicy policy) {
+    /** Returns the size that a history counts as. */
+    long size(HistoryPolicy policy) {
         return replicas.getAsInt() == 1 ? policy.maxBytes() : Math.max(policy.maxBytes(), LEAST_IN_CLUSTER);
     }
 }

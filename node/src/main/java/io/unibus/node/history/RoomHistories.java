@@ -83,6 +83,11 @@ public final class RoomHistories implements AutoCloseable {
                 .orElseGet(creation);
     }
 
+    /** Returns how much of the budget a room with this policy takes; zero without a history. */
+    public long budgetedBytes(RoomPolicy policy) {
+        return policy.history().map(budget::size).orElse(0L);
+    }
+
     /**
      * Creates the history of a new room, if its policy has one. If that fails within the operation time-out, it is
      * retried later.

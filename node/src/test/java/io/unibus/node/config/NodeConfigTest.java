@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -41,10 +42,28 @@ class NodeConfigTest {
         assertThat(config.store()).hasToString(NodeOption.STORE.defaultValue());
         assertThat(config.opTimeout()).isEqualTo(Duration.ofSeconds(2));
         assertThat(config.name()).matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
+        assertThat(config.userLimits()).isEqualTo(UserLimits.NONE);
         assertThat(config.natsDebug()).isEqualTo(DebugMode.OFF);
         assertThat(config.featureStates())
                 .containsOnlyKeys(FeatureFlag.values())
                 .allSatisfy((flag, state) -> assertThat(state.state()).isEqualTo("off"));
+    }
+
+    @Test
+    void limitOfAFileCanBeLifted() throws IOException {
+        String file = file("user-max-rooms=5\nuser-max-history-bytes=1M\nuser-max-changes=7\n");
+        assertThat(load(Map.of(NodeOption.CONFIG, file, NodeOption.USER_MAX_CHANGES, "unlimited"), NO_ENVIRONMENT)
+                        .userLimits())
+                .isEqualTo(new UserLimits(OptionalLong.of(5), OptionalLong.of(1 << 20), OptionalLong.empty()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"USER_MAX_ROOMS, 0", "USER_MAX_ROOMS, 9999999999", "USER_MAX_CHANGES, -1", "USER_MAX_HISTORY_BYTES, 1GB"})
+    void malformedLimitIsRefused(NodeOption option, String value) {
+        assertThat(refused(Map.of(option, value), NO_ENVIRONMENT).problems())
+                .singleElement()
+                .asString()
+                .startsWith(option.flag() + ": \"" + value + "\" is not valid");
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.client.Identity;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
+import io.unibus.node.config.UserLimits;
 import io.unibus.node.history.TestHistories;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.CreateRoomRequest;
@@ -103,7 +104,8 @@ class ControlPlaneTest {
                 denials,
                 auditLog(),
                 hinted::add,
-                TestHistories.of(store));
+                TestHistories.of(store),
+                UserLimits.NONE);
     }
 
     @BeforeEach

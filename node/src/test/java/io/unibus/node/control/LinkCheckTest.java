@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.client.Identity;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
+import io.unibus.node.config.UserLimits;
 import io.unibus.node.history.TestHistories;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.EncodedLink;
@@ -86,7 +87,8 @@ class LinkCheckTest {
                 new DenialCounter(() -> NOW),
                 AuditLog.ofNode(dataDir, "one", () -> NOW),
                 endpoints -> {},
-                TestHistories.of(store));
+                TestHistories.of(store),
+                UserLimits.NONE);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.config.TlsConfig;
+import io.unibus.node.config.UserLimits;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.history.TestHistories;
@@ -72,6 +73,7 @@ public final class ServerParts {
                 Duration.ofMinutes(2),
                 Duration.ofSeconds(2),
                 10L << 30,
+                UserLimits.NONE,
                 DebugMode.OFF,
                 Level.INFO,
                 false,
@@ -90,7 +92,8 @@ public final class ServerParts {
                 denials,
                 AuditLog.ofNode(dataDir, "node-1", clock),
                 endpoints -> {},
-                TestHistories.of(store));
+                TestHistories.of(store),
+                UserLimits.NONE);
         NodeTls tls = new NodeTls(config, clock);
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);

@@ -1,6 +1,6 @@
 package io.unibus.node.bus.login;
 
-import io.unibus.node.control.FailureCounter;
+import io.unibus.node.control.MinuteCounter;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -15,11 +15,11 @@ public final class FailedLoginDelay {
     static final int MOST_WAITING = 100;
     static final Duration DELAY = Duration.ofSeconds(1);
 
-    private final FailureCounter failures;
+    private final MinuteCounter failures;
     private final AtomicInteger waiting = new AtomicInteger();
 
     public FailedLoginDelay(LongSupplier nanoTime) {
-        this.failures = new FailureCounter(nanoTime);
+        this.failures = new MinuteCounter(nanoTime);
     }
 
     /**
@@ -27,7 +27,7 @@ public final class FailedLoginDelay {
      * must be called after the answer.
      */
     public long afterFailure(String address) {
-        if (failures.countFailure(address) < FREE || waiting.get() >= MOST_WAITING) {
+        if (failures.count(address) < FREE || waiting.get() >= MOST_WAITING) {
             return 0;
         }
         waiting.incrementAndGet();

@@ -6,7 +6,7 @@ import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.DenialReason;
-import io.unibus.node.control.FailureCounter;
+import io.unibus.node.control.MinuteCounter;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemException;
 import io.unibus.node.http.exchange.ProblemMapper;
@@ -44,7 +44,7 @@ public final class CallerAuthenticator {
 
     private final ControlPlane controlPlane;
     private final DenialCounter denials;
-    private final FailureCounter failures;
+    private final MinuteCounter failures;
     private final BusAuth mode;
     /** Empty with bus-auth {@code off}. */
     private final Optional<SignatureVerifier> signatures;
@@ -58,7 +58,7 @@ public final class CallerAuthenticator {
             LongSupplier nanoTime) {
         this.controlPlane = controlPlane;
         this.denials = denials;
-        this.failures = new FailureCounter(nanoTime);
+        this.failures = new MinuteCounter(nanoTime);
         this.mode = config.busAuth();
         this.signatures =
                 mode == BusAuth.OFF ? Optional.empty() : Optional.of(new SignatureVerifier(config, clock, nanoTime));
@@ -116,7 +116,7 @@ public final class CallerAuthenticator {
         try {
             check.run();
         } catch (InvalidSignatureException e) {
-            if (failures.countFailure(request.source() + " " + claim.endpoint()) >= MOST_FAILURES) {
+            if (failures.count(request.source() + " " + claim.endpoint()) >= MOST_FAILURES) {
                 count(Optional.empty(), e.reason());
                 throw new ProblemException(TOO_MANY_FAILURES);
             }

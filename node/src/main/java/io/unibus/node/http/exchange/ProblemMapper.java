@@ -76,6 +76,7 @@ public final class ProblemMapper {
             case FORBIDDEN -> 403;
             case CONFLICT -> 409;
             case INVALID -> 422;
+            case TOO_FAST -> 429;
         };
     }
 

@@ -55,6 +55,9 @@ class InitCommandTest {
         NodeConfig config = load(second);
         assertThat(config.busAuth()).isEqualTo(BusAuth.ENFORCE);
         assertThat(config.tls().isOn()).isTrue();
+        assertThat(config.userLimits().rooms()).hasValue(10_000);
+        assertThat(config.userLimits().historyBytes()).hasValue(4L << 30);
+        assertThat(config.userLimits().changes()).hasValue(6_000);
         assertThat(config.cluster().orElseThrow().others()).hasSize(2);
         assertThat(config.clusterKey()).isEqualTo(second.resolve("cluster.key"));
     }

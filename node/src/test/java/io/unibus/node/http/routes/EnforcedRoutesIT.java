@@ -6,6 +6,7 @@ import io.unibus.client.Identity;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
+import io.unibus.node.config.UserLimits;
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
@@ -89,7 +90,8 @@ final class EnforcedRoutesIT {
                 new DenialCounter(Clock.systemUTC()),
                 AuditLog.ofNode(dataDir, "setup", Clock.systemUTC()),
                 endpoints -> {},
-                TestHistories.of(store));
+                TestHistories.of(store),
+                UserLimits.NONE);
         parts = partsIn("one", NAME);
         parts.bus.start();
         server = serve(parts);

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Counts the failures of each source within a minute that begins with its first failure. At most {@value #MOST} sources
+ * Counts the events of each source within a minute that begins with its first event. At most {@value #MOST} sources
  * are counted at a time; further ones are ignored. Thread-safe.
  */
-public final class FailureCounter {
+public final class MinuteCounter {
     /** The time after which the count of a source begins anew. */
     public static final Duration PERIOD = Duration.ofMinutes(1);
 
@@ -18,14 +18,14 @@ public final class FailureCounter {
     private final LongSupplier nanoTime;
     private final Map<String, Count> counts = new HashMap<>();
 
-    private record Count(long since, int failures) {}
+    private record Count(long since, int events) {}
 
-    public FailureCounter(LongSupplier nanoTime) {
+    public MinuteCounter(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    /** Counts a failure. Returns the number of earlier failures of this source in the present minute. */
-    public synchronized int countFailure(String source) {
+    /** Counts an event. Returns the number of earlier events of this source in the present minute. */
+    public synchronized int count(String source) {
         long now = nanoTime.getAsLong();
         if (counts.size() >= MOST && !counts.containsKey(source)) {
             counts.values().removeIf(count -> isOver(count, now));
@@ -36,8 +36,8 @@ public final class FailureCounter {
         Count count = counts.merge(
                 source,
                 new Count(now, 1),
-                (old, one) -> isOver(old, now) ? one : new Count(old.since(), old.failures() + 1));
-        return count.failures() - 1;
+                (old, one) -> isOver(old, now) ? one : new Count(old.since(), old.events() + 1));
+        return count.events() - 1;
     }
 
     private static boolean isOver(Count count, long now) {
