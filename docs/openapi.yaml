@@ -170,7 +170,7 @@ paths:
       tags: [rooms]
       summary: Delete a room
       description: |
-        For owners. Also deletes its members, keys, links and history, ends live subscriptions, and frees its subject. The id cannot
+        For its owners, and for admins. Also deletes its members, keys, links and history, ends live subscriptions, and frees its subject. The id cannot
         be used again: requests for it fail with `room-deleted`.
       responses:
         "204":
@@ -295,7 +295,7 @@ paths:
         "409":
           description: |
             The endpoint is the last owner of the room: `last-owner`. Or the link does not follow the last one, which is in `head`:
-            `chain-conflict`.
+            `chain-conflict`. Or the owner to whom the room would pass cannot take it: `user-limit`.
           content:
             application/problem+json:
               schema:
@@ -349,7 +349,8 @@ paths:
         "409":
           description: |
             The room does not have the state that the request expects. `epoch-conflict` (with `current_epoch`), `chain-conflict` (the link does
-            not follow the last one, which is in `head`), `last-owner` (`remove` names all owners), `room-not-encrypted`.
+            not follow the last one, which is in `head`), `last-owner` (`remove` names all owners), `room-not-encrypted`,
+            `user-limit` (the owner to whom the room would pass cannot take it).
           content:
             application/problem+json:
               schema:
@@ -1588,7 +1589,7 @@ components:
               - properties: { code: { enum: [admin-only, user-revoked, user-unknown] } }
     RoomNotFound:
       description: |
-        There is no such room, or the caller is not a member of it: `room-not-found`. An owner has deleted it: `room-deleted`.
+        There is no such room, or the caller is not a member of it: `room-not-found`. It was deleted: `room-deleted`.
       content:
         application/problem+json:
           schema:

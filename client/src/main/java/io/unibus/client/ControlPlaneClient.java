@@ -129,7 +129,7 @@ public final class ControlPlaneClient {
         return one(http.get("/rooms/" + room), Room::fromJson);
     }
 
-    /** Deletes a room with all its content, permanently. For owners. */
+    /** Deletes a room with all its content, permanently. For its owners, and for admins. */
     public void deleteRoom(RoomId room) {
         http.delete("/rooms/" + room, new byte[0]);
     }

@@ -156,8 +156,8 @@ public final class Rooms {
     }
 
     /**
-     * Deletes a room with its members, keys, links and history, permanently. For owners. Members keep what they have
-     * verified and received. They learn of the deletion from the node, without a signature that proves it.
+     * Deletes a room with its members, keys, links and history, permanently. For its owners, and for admins. Members
+     * keep what they have verified and received. They learn of the deletion from the node, without a signature that proves it.
      */
     public void delete(RoomId room) {
         new OutcomeResolver<>(
@@ -166,10 +166,20 @@ public final class Rooms {
                             client.deleteRoom(room);
                             return true;
                         },
-                        () -> NotFoundAsEmpty.of(() -> client.room(room)).isEmpty()
-                                ? Optional.of(true)
-                                : Optional.empty())
+                        () -> isDeleted(room) ? Optional.of(true) : Optional.empty())
                 .run();
+    }
+
+    private boolean isDeleted(RoomId room) {
+        try {
+            client.room(room);
+            return false;
+        } catch (ProblemException e) {
+            if (e.hasCode("room-deleted") || e.hasCode("room-not-found")) {
+                return e.hasCode("room-deleted"); // an admin does not find the rooms of others, although they exist
+            }
+            throw e;
+        }
     }
 
     /**

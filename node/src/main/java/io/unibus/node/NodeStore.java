@@ -33,6 +33,12 @@ public final class NodeStore {
         return JetStreamStore.openUsers(connections, JetStreamStoreOptions.of(COMMAND_BARRIER, opTimeout, opTimeout));
     }
 
+    /** Opens the store of a cluster for a command on this host, which reads all rooms into memory. */
+    public static Store openReplicated(ConnectionSource connections, Duration opTimeout) {
+        return JetStreamStore.openWithoutRepairs(
+                connections, JetStreamStoreOptions.of(COMMAND_BARRIER, opTimeout, opTimeout));
+    }
+
     /**
      * Checks that a database is the one that a running node has open. If it was replaced, the node would not see what
      * a command writes there, nor the command what the node wrote.

@@ -128,7 +128,7 @@ public sealed interface Rejection {
 
         @Override
         public String detail() {
-            return "Room " + room + " was deleted by an owner.";
+            return "Room " + room + " was deleted by an owner or an admin.";
         }
     }
 

@@ -4,6 +4,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.UserRole;
 import io.unibus.store.StoreChange;
 import java.util.Collection;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.OptionalLong;
  * @param what the kind of change: a {@link StoreChange.Kind}, or {@code node-removed}
  * @param node the node that is removed
  * @param endpoint the endpoint that is added, removed or revoked
- * @param role the role that the endpoint is given
+ * @param role the role that the endpoint is given; {@code admin} when an admin deletes a room
  * @param epoch the epoch that a rekey begins
  * @param removed the members that a rekey removes
  */
@@ -51,13 +52,13 @@ public record AskedChange(
     }
 
     /** Returns the deletion of a room. */
-    public static AskedChange ofDeletion(RoomId room) {
+    public static AskedChange ofDeletion(RoomId room, boolean byAdmin) {
         return new AskedChange(
                 StoreChange.Kind.ROOM_DELETED.toString(),
                 Optional.empty(),
                 Optional.of(room),
                 Optional.empty(),
-                Optional.empty(),
+                byAdmin ? Optional.of(UserRole.ADMIN.toString()) : Optional.empty(),
                 Optional.empty(),
                 List.of());
     }

@@ -200,7 +200,8 @@ final class RootCommand extends BaseCommand {
         }
         if (e instanceof StoreException
                 || e instanceof OutboxFullException
-                || (e instanceof ProblemException problem && (problem.status() == 503 || problem.hasCode("too-many-changes")))) {
+                || (e instanceof ProblemException problem
+                        && (problem.status() == 503 || problem.hasCode("too-many-changes")))) {
             return ExitCode.TRY_AGAIN;
         }
         return ExitCode.UNEXPECTED;

@@ -153,7 +153,8 @@ public final class ControlPlane {
                                         caller,
                                         () -> NewRoom.decide(request, id, caller.endpoint(), now())
                                                 .flatMap(created -> links.create(created, request.link())))
-                                .flatMap(created -> roomQuota.createWithin(caller, created.room(), () -> commitCreation(caller, created))))
+                                .flatMap(created -> roomQuota.createWithin(
+                                        caller, created.room(), () -> commitCreation(caller, created))))
                 .map(created -> {
                     histories.created(created.room());
                     hints.accept(created.members().keySet());
@@ -180,17 +181,17 @@ public final class ControlPlane {
     }
 
     /**
-     * Deletes a room for an owner. No signed link records the deletion: a node can hide a room at any time, so clients
+     * Deletes a room for an owner or an admin. No signed link records the deletion: a node can hide a room at any time, so clients
      * regard it only as a claim of the node.
      */
     public Outcome<RoomId> deleteRoom(AdmittedCaller caller, RoomId id) {
         return audit.run(
                         caller,
-                        AskedChange.ofDeletion(id),
+                        AskedChange.ofDeletion(id, caller.isAdmin()),
                         () -> change(
                                 caller,
                                 id,
-                                () -> findAsOwner(caller, id),
+                                () -> caller.isAdmin() ? find(id) : findAsOwner(caller, id),
                                 state -> store.deleteRoom(state, now()) ? Optional.of(state) : Optional.empty()),
                         state -> OptionalLong.empty())
                 .map(deleted -> {
@@ -418,15 +419,19 @@ public final class ControlPlane {
         }
     }
 
-    /** Returns a room if the caller is a member of it. */
-    private Outcome<RoomState> findAsMember(AdmittedCaller caller, RoomId id) {
+    private Outcome<RoomState> find(RoomId id) {
         Optional<RoomState> room = store.findRoom(id);
         if (room.isEmpty() && store.isDeleted(id)) {
             return Outcome.refused(new Rejection.RoomDeleted(id));
         }
-        return room.filter(state -> state.member(caller.endpoint()).isPresent())
-                .map(Outcome::done)
-                .orElseGet(() -> Outcome.refused(new Rejection.RoomNotFound(id)));
+        return room.map(Outcome::done).orElseGet(() -> Outcome.refused(new Rejection.RoomNotFound(id)));
+    }
+
+    /** Returns a room if the caller is a member of it. */
+    private Outcome<RoomState> findAsMember(AdmittedCaller caller, RoomId id) {
+        return find(id).flatMap(state -> state.member(caller.endpoint()).isPresent()
+                ? Outcome.done(state)
+                : Outcome.refused(new Rejection.RoomNotFound(id)));
     }
 
     /** Returns a room if the caller is an owner of it. */

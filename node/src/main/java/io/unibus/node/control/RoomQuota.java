@@ -86,14 +86,16 @@ final class RoomQuota {
         if (room.owner().equals(former) || !appliesTo(caller, room) || isAdminOrRevoked(former)) {
             return Outcome.done(change);
         }
-        Optional<Rejection> excess = mode == BusAuth.ENFORCE && store.findUser(room.owner()).isEmpty()
-                ? Optional.of(new Rejection.SuccessorUnknown(room.owner())) // anybody can invent endpoints
-                : findExcess(room, Origin.INHERITED, List.of(room));
+        Optional<Rejection> excess =
+                mode == BusAuth.ENFORCE && store.findUser(room.owner()).isEmpty()
+                        ? Optional.of(new Rejection.SuccessorUnknown(room.owner())) // anybody can invent endpoints
+                        : findExcess(room, Origin.INHERITED, List.of(room));
         return excess.map(Outcome::<RoomChange>refused).orElseGet(() -> Outcome.done(change));
     }
 
     private boolean appliesTo(AdmittedCaller caller, Room room) {
-        return !caller.isAdmin() && (limits.rooms().isPresent() || historyLimitOf(room).isPresent());
+        return !caller.isAdmin()
+                && (limits.rooms().isPresent() || historyLimitOf(room).isPresent());
     }
 
     private OptionalLong historyLimitOf(Room room) {

@@ -58,7 +58,8 @@ class NodeConfigTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"USER_MAX_ROOMS, 0", "USER_MAX_ROOMS, 9999999999", "USER_MAX_CHANGES, -1", "USER_MAX_HISTORY_BYTES, 1GB"})
+    @CsvSource({"USER_MAX_ROOMS, 0", "USER_MAX_ROOMS, 9999999999", "USER_MAX_CHANGES, -1", "USER_MAX_HISTORY_BYTES, 1GB"
+    })
     void malformedLimitIsRefused(NodeOption option, String value) {
         assertThat(refused(Map.of(option, value), NO_ENVIRONMENT).problems())
                 .singleElement()

@@ -458,7 +458,7 @@ class ControlPlaneTest {
     @Test
     void deletionByAnOwnerSendsHintsToMembers() throws IOException {
         assertThat(refusal(control.deleteRoom(as(MEMBER), room))).isEqualTo(new Rejection.OwnerOnly(room));
-        assertThat(refusal(control.deleteRoom(as(ADMIN), room))).isEqualTo(new Rejection.RoomNotFound(room));
+        assertThat(refusal(control.deleteRoom(as(STRANGER), room))).isEqualTo(new Rejection.RoomNotFound(room));
         hinted.clear();
         assertThat(valueOf(control.deleteRoom(as(OWNER), room))).isEqualTo(room);
         assertThat(hinted).containsExactly(Set.of(OWNER, MEMBER));
@@ -466,6 +466,22 @@ class ControlPlaneTest {
         assertThat(refusal(control.deleteRoom(as(OWNER), room))).isEqualTo(new Rejection.RoomDeleted(room));
         assertThat(audited())
                 .contains("room-deleted " + OWNER + " done -1", "room-deleted " + MEMBER + " owner-only -1");
+    }
+
+    @Test
+    void adminDeletesARoomThatItCannotRead() throws IOException {
+        assertThat(refusal(control.room(as(ADMIN), room))).isEqualTo(new Rejection.RoomNotFound(room));
+        assertThat(refusal(control.deleteRoom(as(ADMIN), NO_ROOM))).isEqualTo(new Rejection.RoomNotFound(NO_ROOM));
+        hinted.clear();
+
+        valueOf(control.deleteRoom(as(ADMIN), room));
+
+        assertThat(hinted).containsExactly(Set.of(OWNER, MEMBER));
+        assertThat(refusal(control.room(as(OWNER), room))).isEqualTo(new Rejection.RoomDeleted(room));
+        assertThat(Files.readAllLines(dataDir.resolve("audit.log")))
+                .last()
+                .asString()
+                .contains(ADMIN.nkey(), "room-deleted", room.value(), "\"role\":\"admin\"", "\"answer\":\"done\"");
     }
 
     @Test

@@ -155,7 +155,8 @@ class UserLimitsTest {
         SignedRoom room = new SignedRoom(aliceIdentity, KEY, RoomPolicy.DEFAULT);
         RoomId id = valueOf(control.createRoom(as(alice), room.creation())).roomId();
         for (Endpoint guest : List.of(bob, admin)) {
-            valueOf(control.invite(as(alice), id, present(room).invitation(aliceIdentity, guest, MemberRole.MEMBER, KEY)));
+            valueOf(control.invite(
+                    as(alice), id, present(room).invitation(aliceIdentity, guest, MemberRole.MEMBER, KEY)));
         }
 
         valueOf(control.rekey(

@@ -142,12 +142,17 @@ public final class JetStreamStore implements Store {
      */
     public static JetStreamStore open(
             ConnectionSource connections, JetStreamStoreOptions options, LongConsumer onAcknowledged) {
-        return open(connections, options, onAcknowledged, EnumSet.of(Bucket.USERS, Bucket.ROOMS));
+        return open(connections, options, onAcknowledged, EnumSet.of(Bucket.USERS, Bucket.ROOMS), true);
     }
 
     /** Opens only the users: reads no rooms and repairs nothing, which is enough for a command. */
     public static UserStore openUsers(ConnectionSource connections, JetStreamStoreOptions options) {
-        return open(connections, options, begun -> {}, USERS);
+        return open(connections, options, begun -> {}, USERS, false);
+    }
+
+    /** Opens the store for a command that reads rooms. Leaves repairs to the nodes. */
+    public static Store openWithoutRepairs(ConnectionSource connections, JetStreamStoreOptions options) {
+        return open(connections, options, begun -> {}, EnumSet.of(Bucket.USERS, Bucket.ROOMS), false);
     }
 
     /** @param viewed the buckets that are read into memory */
@@ -155,7 +160,8 @@ public final class JetStreamStore implements Store {
             ConnectionSource connections,
             JetStreamStoreOptions options,
             LongConsumer onAcknowledged,
-            Set<Bucket> viewed) {
+            Set<Bucket> viewed,
+            boolean repairs) {
         RoomView rooms = new RoomView();
         UserView users = new UserView();
         Map<Bucket, EntryListener> views = new EnumMap<>(Map.of(Bucket.ROOMS, rooms, Bucket.USERS, users));
@@ -183,7 +189,7 @@ public final class JetStreamStore implements Store {
             background.close();
             barriers.close();
         });
-        if (viewed.contains(Bucket.ROOMS)) {
+        if (repairs) {
             background.repeat(store.reconciler::run, options.repairInterval());
         }
         return store;

@@ -18,14 +18,18 @@ import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
+import io.unibus.store.Store;
 import io.unibus.store.StoreChange;
 import io.unibus.store.UserLookup;
 import io.unibus.store.UserStore;
 import io.unibus.store.errors.OutcomeUnknownException;
+import io.unibus.store.errors.StoreException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -36,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -67,6 +72,9 @@ import picocli.CommandLine.Parameters;
         })
 public final class UserCommand extends BaseCommand {
     private static final Duration OP_TIMEOUT = Duration.ofSeconds(5);
+
+    /** The longest time that a command waits for all rooms of a cluster to be read. */
+    private static final Duration ROOMS_TIMEOUT = Duration.ofMinutes(1);
 
     /** The longest time that a command waits for a node that joins its cluster. */
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
@@ -109,6 +117,23 @@ public final class UserCommand extends BaseCommand {
                     return work.apply(users);
                 }
             });
+        }
+
+        /** Runs work that reads rooms too, for which a large cluster takes much longer than for its users. */
+        final <T> T readingRooms(Function<Store, T> work) {
+            Path path = dataDir.toAbsolutePath().normalize();
+            Optional<DataDirectory.RunningNode> replicated = StoreChoice.clusterNodeIn(path);
+            if (replicated.isEmpty()) {
+                return onFile(path, false, directory -> {
+                    try (Store store = NodeStore.open(directory, OP_TIMEOUT)) {
+                        return work.apply(store);
+                    }
+                });
+            }
+            try (ControlAccount account = StoreChoice.logIn(replicated.get());
+                    Store store = NodeStore.openReplicated(account::connection, ROOMS_TIMEOUT)) {
+                return work.apply(store);
+            }
         }
 
         private <T> T onStore(boolean create, Function<UserStore, T> inCluster, Function<Path, T> inDirectory) {
@@ -211,11 +236,13 @@ public final class UserCommand extends BaseCommand {
         }
 
         final void print(User user) {
-            json.print(out(), user::writeFields, () -> {
-                TextTable table = userTable();
-                addRow(table, user, user.endpoint().nkey());
-                width.printOne(table, out());
-            });
+            json.print(out(), user::writeFields, () -> printRow(user));
+        }
+
+        final void printRow(User user) {
+            TextTable table = userTable();
+            addRow(table, user, user.endpoint().nkey());
+            width.printOne(table, out());
         }
     }
 
@@ -285,16 +312,6 @@ public final class UserCommand extends BaseCommand {
         UserReference user;
     }
 
-    /** A subcommand that changes one existing user. */
-    abstract static class ChangingUser extends OnUser {
-        @Override
-        public final void run() {
-            print(onStore(false, store -> run(store, user.in(store))));
-        }
-
-        abstract User run(UserStore store, Endpoint endpoint);
-    }
-
     @Command(
             name = "show",
             description = "Show one user.",
@@ -313,7 +330,7 @@ public final class UserCommand extends BaseCommand {
             name = "rename",
             description = "Change the handle of an active or revoked user. Handles are unique, regardless of case.",
             footer = {"", "Examples:", "  unibus user rename alice alice.b", "  unibus user rename U... alice.b"})
-    static final class Rename extends ChangingUser {
+    static final class Rename extends OnUser {
         @Parameters(
                 index = "1",
                 paramLabel = "HANDLE",
@@ -323,7 +340,11 @@ public final class UserCommand extends BaseCommand {
         private Handle handle;
 
         @Override
-        User run(UserStore store, Endpoint endpoint) {
+        public void run() {
+            print(onStore(false, store -> rename(store, user.in(store))));
+        }
+
+        private User rename(UserStore store, Endpoint endpoint) {
             AskedChange asked = AskedChange.ofUser(StoreChange.Kind.USER_CHANGED, endpoint, Optional.empty());
             return changeWithAudit(asked, () -> store.renameUser(endpoint, handle, now()));
         }
@@ -331,13 +352,62 @@ public final class UserCommand extends BaseCommand {
 
     @Command(
             name = "revoke",
-            description = "Revoke a user, for ever.",
+            description = "Revoke a user, for ever, and list its rooms with the number of owners that each has left."
+                    + " Run it again to list them anew.",
             footer = {"", "Examples:", "  unibus user revoke alice", "  unibus user revoke U..."})
-    static final class Revoke extends ChangingUser {
+    static final class Revoke extends OnUser {
         @Override
-        User run(UserStore store, Endpoint endpoint) {
+        public void run() {
+            User revoked = onStore(false, store -> revoke(store, user.in(store)));
+            List<RevokedMembership> rooms;
+            try {
+                rooms = readingRooms(store -> RevokedMembership.allOf(revoked.endpoint(), store));
+            } catch (StoreException | FatalException e) { // the revocation holds, which the exit code must say
+                print(revoked);
+                tell("the user is revoked, but its rooms cannot be listed now: " + e.getMessage());
+                return;
+            }
+            Consumer<JsonWriter> fields = object -> {
+                revoked.writeFields(object);
+                object.array("rooms", rooms, RevokedMembership::writeFields);
+            };
+            json.print(out(), fields, () -> {
+                printRow(revoked);
+                printRooms(rooms);
+            });
+            long ownerless =
+                    rooms.stream().filter(RevokedMembership::isOwnerless).count();
+            if (ownerless > 0) {
+                tell((ownerless == 1 ? "1 room is" : ownerless + " rooms are")
+                        + " left without an owner, so nobody can remove members or replace the key there. To do:"
+                        + " let the members move to a new room, and run `unibus room delete ROOM` as an admin");
+            }
+        }
+
+        private User revoke(UserStore store, Endpoint endpoint) {
             AskedChange asked = AskedChange.ofUser(StoreChange.Kind.USER_REVOKED, endpoint, Optional.empty());
             return changeWithAudit(asked, () -> store.revokeUser(endpoint, now()));
+        }
+
+        private void printRooms(List<RevokedMembership> rooms) {
+            if (rooms.isEmpty()) {
+                return;
+            }
+            TextTable table = new TextTable("ROOM", "SUBJECT", "ROLE", "OWNERS LEFT");
+            for (RevokedMembership listed : rooms) {
+                MemberRoom room = listed.room();
+                table.row(
+                        room.roomId(),
+                        room.subject(),
+                        room.role(),
+                        listed.isOwnerless() ? "none" : listed.ownersLeft());
+            }
+            out().println();
+            table.print(out());
+        }
+
+        private void tell(String message) {
+            spec.commandLine().getErr().println("unibus: " + message);
         }
     }
 

@@ -4,7 +4,6 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.terminal.ConfirmationPrompt;
 import io.unibus.node.cli.terminal.TextTable;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
@@ -22,7 +21,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -39,7 +37,7 @@ import picocli.CommandLine.Parameters;
             RoomCommand.Members.class,
             RoomCommand.Remove.class,
             RoomCommand.Rekey.class,
-            RoomCommand.Delete.class,
+            RoomDeleteCommand.class,
             RoomVerifyCommand.class,
             RoomAdoptCommand.class,
             RoomRollbackCommand.class
@@ -236,36 +234,6 @@ public final class RoomCommand extends BaseCommand {
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
             Room rekeyed = withRooms(identity, client, rooms -> rooms.rekey(room));
             print(rekeyed);
-        }
-    }
-
-    @Command(
-            name = "delete",
-            description = {
-                "Delete a room with its members, keys and history, for ever. For owners.",
-                "",
-                "Its subject can be used again, its id cannot."
-            },
-            footer = {"", "Example:", "  unibus room delete --identity alice.seed team.chat"})
-    static final class Delete extends OneRoomCommand {
-        @Mixin
-        private final ConfirmationPrompt confirmation = new ConfirmationPrompt();
-
-        @Override
-        void run(Identity identity, ControlPlaneClient client, RoomId room) {
-            Room existing = client.room(room);
-            int members = client.members(room).size();
-            confirmation.require(
-                    spec.commandLine().getErr(),
-                    "Delete room " + room + " (" + existing.subject() + ", members: " + members + ") for ever?");
-            withRooms(identity, client, rooms -> {
-                rooms.delete(room);
-                return room;
-            });
-            json.print(
-                    out(),
-                    fields -> fields.field("deleted", room.value()),
-                    () -> out().println("deleted room " + existing.subject() + " (" + room + ")"));
         }
     }
 }
