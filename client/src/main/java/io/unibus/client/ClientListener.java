@@ -54,12 +54,26 @@ public interface ClientListener {
         ClientLog.warn("stopped using room {0}: {1}", room, reason.getMessage());
     }
 
+    /**
+     * Handles that the bus has denied a room for ten seconds, although the nodes list this identity as a member. The client keeps
+     * asking. Until it is granted the room, nothing arrives there and messages wait to be sent.
+     */
+    default void onRoomDenied(RoomId room) {
+        ClientLog.warn(
+                "the bus keeps denying room {0}, so its messages wait: this identity may be in more rooms than one connection"
+                        + " can have. Leave some, or see the log of the node",
+                room);
+    }
+
     /** Handles that this identity is no longer a member of a room, or that the room was deleted. */
     default void onRoomLeft(RoomId room) {
         ClientLog.info("not a member of room {0} any more", room);
     }
 
-    /** Handles an invitation that was not accepted automatically, because its signer is not among the accepted ones. */
+    /**
+     * Handles an invitation that was not accepted automatically, because its signer is not among the accepted ones. Overriding it
+     * has each invitation to an encrypted room verified, with one request.
+     */
     default void onInvitation(RoomInvitation invitation) {
         ClientLog.info("an invitation to room {0} is waiting: join or leave the room", invitation.room());
     }

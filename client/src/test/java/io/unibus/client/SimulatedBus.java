@@ -39,11 +39,12 @@ final class SimulatedBus {
     }
 
     BusLink.Connector connector(Endpoint peer, SimulatedNetwork network, SimulatedProcess process, Observer observer) {
-        return (servers, events) -> {
+        return (servers, named, events) -> {
             if (!network.reachesBus) {
                 throw new ConnectException("the bus cannot be reached");
             }
             Link link = new Link(peer, network, process, events, observer);
+            link.named.addAll(named);
             links.add(link);
             return link;
         };
@@ -96,6 +97,7 @@ final class SimulatedBus {
         private final Observer observer;
         private final Map<RoomId, Epoch> epochsAtConnect = new HashMap<>();
         private final Set<String> subscriptions = new HashSet<>();
+        private final Set<RoomId> named = new HashSet<>();
         private final Wire up = new Wire();
         private final Wire down = new Wire();
 
@@ -165,6 +167,7 @@ final class SimulatedBus {
                 if (subject.equals(BusSubjects.hints(peer))
                         || rooms.stream()
                                 .anyMatch(room -> room.granted().contains(peer)
+                                        && named.contains(room.id())
                                         && room.heard().equals(subject))) {
                     subscriptions.add(subject);
                 } else {
@@ -176,6 +179,15 @@ final class SimulatedBus {
         @Override
         public void unsubscribe(String subject) {
             toServer(() -> subscriptions.remove(subject));
+        }
+
+        @Override
+        public void requestRooms(List<RoomId> wanted) {
+            toServer(() -> {
+                if (named.addAll(wanted)) {
+                    hint(peer);
+                }
+            });
         }
 
         @Override

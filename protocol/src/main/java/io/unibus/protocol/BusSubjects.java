@@ -14,6 +14,8 @@ public final class BusSubjects {
     public static final String ALL_LOGGED = "_L.>";
     /** Matches the hints for all endpoints. */
     public static final String ALL_HINTS = "_N.>";
+    /** Matches the requests of all endpoints for further rooms. */
+    public static final String ALL_GRANT_REQUESTS = "_G.*";
     /** Matches the inboxes of all endpoints, to which replies are published. */
     public static final String ALL_INBOXES = "_INBOX.>";
 
@@ -54,6 +56,11 @@ public final class BusSubjects {
     /** Returns {@code _N.<endpoint>}: an empty message there says that a room of this endpoint has changed. */
     public static String hints(Endpoint endpoint) {
         return "_N." + endpoint.nkey();
+    }
+
+    /** Returns {@code _G.<endpoint>}, on which an endpoint publishes each {@link GrantRequest}. */
+    public static String grantRequests(Endpoint endpoint) {
+        return "_G." + endpoint.nkey();
     }
 
     /** Returns {@code _INBOX.<endpoint>}, the prefix of the subjects on which an endpoint receives replies. */

@@ -17,7 +17,7 @@ import java.util.OptionalInt;
  *
  * <p>{@code BUS} has no JetStream: there, a client that may read a stream could make the server publish messages on any
  * subject. Messages that peers publish on {@code _W.>} are exported to {@code HISTORY}. Peers import the stored
- * messages on {@code _L.>} from there, and the hints of nodes on {@code _N.>} from {@code CONTROL}.
+ * messages on {@code _L.>} from there, and the hints of nodes on {@code _N.>} from {@code CONTROL}, which gets their requests on {@code _G.*}.
  */
 final class BusAccounts {
     static final String SYS = "SYS";
@@ -54,7 +54,8 @@ final class BusAccounts {
         return List.of(
                 new NatsAccount(SYS, false, List.of(NatsUser.nkey(sys.publicKey()))),
                 new NatsAccount(CONTROL, true, List.of(NatsUser.nkey(control.publicKey())))
-                        .exporting(BusSubjects.ALL_HINTS, PEERS),
+                        .exporting(BusSubjects.ALL_HINTS, PEERS)
+                        .importing(BusSubjects.ALL_GRANT_REQUESTS, PEERS),
                 new NatsAccount(HISTORY, true, List.of(NatsUser.nkey(history.publicKey())))
                         .exporting(BusSubjects.ALL_LOGGED, PEERS)
                         .importing(BusSubjects.ALL_WRITTEN, PEERS),
@@ -65,6 +66,7 @@ final class BusAccounts {
                                 OptionalInt.of(MOST_PEERS))
                         .exporting(BusSubjects.ALL_WRITTEN, HISTORY)
                         .importing(BusSubjects.ALL_LOGGED, HISTORY)
+                        .exporting(BusSubjects.ALL_GRANT_REQUESTS, CONTROL)
                         .importing(BusSubjects.ALL_HINTS, CONTROL));
     }
 }

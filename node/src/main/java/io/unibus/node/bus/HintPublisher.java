@@ -51,6 +51,11 @@ final class HintPublisher implements AutoCloseable {
             endpoints = List.copyOf(pending);
             pending.clear();
         }
+        publishNow(endpoints);
+    }
+
+    /** Sends a hint to each endpoint without gathering. */
+    void publishNow(Collection<Endpoint> endpoints) {
         try {
             Connection connection = control.connection();
             endpoints.forEach(endpoint -> connection.publish(BusSubjects.hints(endpoint), NOTHING));

@@ -130,7 +130,13 @@ public final class NodeBus implements AutoCloseable {
                 : Optional.empty();
         this.enforced = config.busAuth() == BusAuth.ENFORCE
                 ? Optional.of(new EnforcedAccess(
-                        servers, this::serverId, this::answersLogins, BusAccounts.PEERS, denials, nanoTime))
+                        servers,
+                        this::serverId,
+                        this::answersLogins,
+                        hints::publishNow,
+                        BusAccounts.PEERS,
+                        denials,
+                        nanoTime))
                 : Optional.empty();
         this.troubles = new ClusterTroubles(nanoTime);
         this.fullStore = config.store() == StoreKind.KV
@@ -148,7 +154,8 @@ public final class NodeBus implements AutoCloseable {
             String version,
             ControlConnection control,
             ControlConnection history,
-            ControlConnection system) {}
+            ControlConnection system,
+            ControlConnection grantRequests) {}
 
     /**
      * Starts a server without JetStream and without peers, with routes to the other nodes, so that nodes can negotiate
@@ -235,13 +242,18 @@ public final class NodeBus implements AutoCloseable {
                     new ControlConnection(() -> urlOf(server), tls.ownTrust(), control, responder::serve, () -> {}),
                     new ControlConnection(() -> urlOf(server), tls.ownTrust(), history, connection -> {}, () -> {}),
                     new ControlConnection(
-                            () -> urlOf(server), tls.ownTrust(), sys, this::followConnections, this::catchUp));
+                            () -> urlOf(server), tls.ownTrust(), sys, this::followConnections, this::catchUp),
+                    new ControlConnection(
+                            () -> urlOf(server), tls.ownTrust(), control, this::followRequests, () -> {}));
             register(begun);
             server.start(START_LIMIT);
             begun.control().open(OWN_LOGIN_LIMIT);
             begun.history().open(OWN_LOGIN_LIMIT);
             if (usesSystemAccount()) {
                 begun.system().open(OWN_LOGIN_LIMIT);
+            }
+            if (enforced.isPresent()) {
+                begun.grantRequests().open(OWN_LOGIN_LIMIT);
             }
         } catch (NatsServerException e) {
             throw new FatalException(exitCode(e), e.getMessage() + option(e.reason()), e);
@@ -267,6 +279,10 @@ public final class NodeBus implements AutoCloseable {
 
     private void followConnections(Connection system) {
         enforced.ifPresent(access -> access.follow(system));
+    }
+
+    private void followRequests(Connection control) {
+        enforced.ifPresent(access -> access.followRequests(control));
     }
 
     private void catchUp() {
@@ -320,6 +336,7 @@ public final class NodeBus implements AutoCloseable {
             now.control().ensureLogin();
             now.history().ensureLogin();
             now.system().ensureLogin();
+            now.grantRequests().ensureLogin();
         }
         listener.changed(state, reason);
     }
@@ -657,6 +674,7 @@ public final class NodeBus implements AutoCloseable {
 
     private static void close(Running running) {
         try {
+            running.grantRequests().close();
             running.system().close();
             running.history().close();
             running.control().close();

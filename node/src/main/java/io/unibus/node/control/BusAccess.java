@@ -1,17 +1,54 @@
 package io.unibus.node.control;
 
+import io.unibus.protocol.RoomId;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The permissions of an endpoint on the bus with bus-auth {@code enforce}. */
 public sealed interface BusAccess {
     /**
      * The endpoint may publish and subscribe in its rooms.
      *
-     * @param omitted the number of its rooms that the permissions of one login cannot list; those that it joined last
+     * @param memberships all its rooms; if one connection cannot have them all, in the order in which it gets them
      */
-    record Granted(Set<GrantedRoom> rooms, int omitted) implements BusAccess {
+    record Granted(List<GrantedRoom> memberships) implements BusAccess {
+        /**
+         * Limits the subjects in the permissions of one connection, so that the answer to nats-server, which encodes them in
+         * base64 twice, stays below 1 MiB.
+         */
+        private static final int MOST_PERMISSION_CHARACTERS = 500_000;
+
         public Granted {
-            rooms = Set.copyOf(rooms);
+            memberships = List.copyOf(memberships);
+        }
+
+        /** Returns the rooms of a connection that names none: as many as fit. */
+        public Set<GrantedRoom> rooms() {
+            return fitting(memberships);
+        }
+
+        /** Returns the rooms of a connection that names them: those that it holds and may keep, and as many wanted ones as fit. */
+        public Set<GrantedRoom> rooms(Set<GrantedRoom> held, Predicate<RoomId> isWanted) {
+            return fitting(Stream.concat(
+                            memberships.stream().filter(held::contains),
+                            memberships.stream().filter(room -> !held.contains(room) && isWanted.test(room.roomId())))
+                    .toList());
+        }
+
+        private static Set<GrantedRoom> fitting(List<GrantedRoom> rooms) {
+            Set<GrantedRoom> fitting = new HashSet<>();
+            long length = 0;
+            for (GrantedRoom room : rooms) {
+                length += room.permissionLength();
+                if (length > MOST_PERMISSION_CHARACTERS) {
+                    break;
+                }
+                fitting.add(room);
+            }
+            return Set.copyOf(fitting);
         }
     }
 

@@ -5,19 +5,11 @@ import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.User;
 import io.unibus.store.Store;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Decides the permissions of endpoints on the bus, with bus-auth {@code enforce}. Thread-safe. */
 final class BusAccessPolicy {
-    /**
-     * Limits the subjects in the permissions of one login, so that the answer to nats-server, which encodes them in base64
-     * twice, stays below 1 MiB.
-     */
-    private static final int MOST_PERMISSION_CHARACTERS = 500_000;
-
     /** So many rooms always fit. */
     private static final int FEW_ROOMS = 500;
 
@@ -37,17 +29,8 @@ final class BusAccessPolicy {
             return new BusAccess.Denied(DenialReason.USER_REVOKED);
         }
         List<MemberRoom> rooms = store.roomsOf(endpoint);
-        Set<GrantedRoom> granted = new HashSet<>();
-        long length = 0;
-        for (MemberRoom room : rooms.size() <= FEW_ROOMS ? rooms : inOrderOfJoining(rooms)) {
-            GrantedRoom next = GrantedRoom.of(room);
-            length += next.permissionLength();
-            if (length > MOST_PERMISSION_CHARACTERS) {
-                break;
-            }
-            granted.add(next);
-        }
-        return new BusAccess.Granted(granted, rooms.size() - granted.size());
+        List<MemberRoom> ordered = rooms.size() <= FEW_ROOMS ? rooms : inOrderOfJoining(rooms);
+        return new BusAccess.Granted(ordered.stream().map(GrantedRoom::of).toList());
     }
 
     /**

@@ -1,7 +1,10 @@
 package io.unibus.node.bus;
 
 import io.unibus.client.Identity;
+import io.unibus.node.bus.system.ConnectionId;
+import io.unibus.protocol.GrantRequest;
 import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.RoomId;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -24,7 +27,7 @@ final class RawBusClient implements AutoCloseable {
     private final Socket socket;
     private final BufferedReader in;
     private final OutputStream out;
-    private final String nonce;
+    private final JsonObject info;
 
     private RawBusClient(String bus) throws IOException {
         URI address = URI.create(bus);
@@ -32,17 +35,19 @@ final class RawBusClient implements AutoCloseable {
         socket.setSoTimeout((int) LIMIT.toMillis());
         in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
         out = socket.getOutputStream();
-        nonce = JsonObject.parse(in.readLine().substring("INFO ".length()).getBytes(StandardCharsets.UTF_8))
-                .requiredString("nonce");
+        info = JsonObject.parse(in.readLine().substring("INFO ".length()).getBytes(StandardCharsets.UTF_8));
     }
 
     /** Connects and sends a login, without waiting for the answer. */
     static RawBusClient begin(String bus, Identity identity) throws IOException {
+        return begin(bus, identity, "");
+    }
+
+    private static RawBusClient begin(String bus, Identity identity, String moreFields) throws IOException {
         RawBusClient client = new RawBusClient(bus);
-        String signature = Base64.getUrlEncoder()
-                .withoutPadding()
-                .encodeToString(identity.sign(client.nonce.getBytes(StandardCharsets.US_ASCII)));
-        client.send("CONNECT {\"verbose\":false,\"headers\":true,\"nkey\":\""
+        byte[] nonce = client.info.requiredString("nonce").getBytes(StandardCharsets.US_ASCII);
+        String signature = Base64.getUrlEncoder().withoutPadding().encodeToString(identity.sign(nonce));
+        client.send("CONNECT {\"verbose\":false,\"headers\":true," + moreFields + "\"nkey\":\""
                 + identity.endpoint().nkey() + "\",\"sig\":\"" + signature + "\"}");
         client.send("PING");
         return client;
@@ -50,12 +55,25 @@ final class RawBusClient implements AutoCloseable {
 
     /** Logs in, and returns when the login is accepted. */
     static RawBusClient connect(String bus, Identity identity) throws IOException {
-        RawBusClient client = begin(bus, identity);
-        List<String> said = client.untilPong();
+        return begin(bus, identity).admitted();
+    }
+
+    /** Logs in for named rooms only, and returns when the login is accepted. */
+    static RawBusClient connect(String bus, Identity identity, List<RoomId> rooms) throws IOException {
+        return begin(bus, identity, "\"auth_token\":\"" + GrantRequest.loginToken(rooms) + "\",")
+                .admitted();
+    }
+
+    private RawBusClient admitted() throws IOException {
+        List<String> said = untilPong();
         if (!said.isEmpty()) {
             throw new IOException("not let in: " + said);
         }
-        return client;
+        return this;
+    }
+
+    ConnectionId id() {
+        return new ConnectionId(info.requiredString("server_id"), info.requiredLong("client_id"));
     }
 
     /** Returns the errors with which the server answers a line; messages are ignored. */

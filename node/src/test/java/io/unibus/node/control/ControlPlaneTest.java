@@ -175,9 +175,9 @@ class ControlPlaneTest {
         BusAccess.Granted access = (BusAccess.Granted) control.busAccess(MEMBER);
 
         assertThat(access.rooms()).extracting(GrantedRoom::roomId).contains(room);
-        assertThat(access.omitted())
-                .isPositive()
-                .isEqualTo(1 + invitations - access.rooms().size());
+        assertThat(access.memberships())
+                .hasSize(1 + invitations)
+                .hasSizeGreaterThan(access.rooms().size());
         assertThat(access.rooms().stream()
                         .mapToInt(GrantedRoom::permissionLength)
                         .sum())

@@ -1,8 +1,10 @@
 package io.unibus.client.internal.bus;
 
 import io.nats.client.AuthenticationException;
+import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.net.URI;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -15,10 +17,12 @@ public interface BusLink extends AutoCloseable {
         /**
          * Connects to the first of these servers that lets this client in.
          *
+         * @param rooms the only rooms that the link wants until {@link #requestRooms}; a login can name the first hundred or so
          * @throws AuthenticationException when the bus refused the login
          * @throws IOException when no server was reached
          */
-        BusLink connect(List<URI> servers, Events events) throws IOException, InterruptedException;
+        BusLink connect(List<URI> servers, Collection<RoomId> rooms, Events events)
+                throws IOException, InterruptedException;
     }
 
     /** Receives the events of a link in their order, on the thread that reads from it. Must not block. */
@@ -48,6 +52,9 @@ public interface BusLink extends AutoCloseable {
     void subscribe(String subject);
 
     void unsubscribe(String subject);
+
+    /** Asks the node to grant further rooms to this link. It answers with a hint when it has granted one. */
+    void requestRooms(List<RoomId> rooms);
 
     /**
      * Queues a message for sending.

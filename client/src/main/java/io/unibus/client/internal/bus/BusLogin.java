@@ -2,6 +2,7 @@ package io.unibus.client.internal.bus;
 
 import io.nats.client.AuthHandler;
 import io.unibus.client.Identity;
+import io.unibus.protocol.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,10 @@ public final class BusLogin implements AuthHandler {
     public BusLogin(Identity identity, Runnable onForeignNonce) {
         this.identity = identity;
         this.onForeignNonce = onForeignNonce;
+    }
+
+    Endpoint endpoint() {
+        return identity.endpoint();
     }
 
     /** Returns the signature of a nonce; empty for any other text, which fails the login. */

@@ -8,14 +8,18 @@ import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.RetryBackoff;
 import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -31,6 +35,9 @@ public final class BusSession implements AutoCloseable {
      * means nothing: a server that reloads its permissions refuses the logins that are under way.
      */
     private static final int MOST_REFUSED_LOGINS = 8;
+
+    /** Stands for the number of a denial whose subscription is about to be repeated. */
+    private static final long RETRYING = 0;
 
     private enum State {
         /** There has been no link yet. */
@@ -54,7 +61,11 @@ public final class BusSession implements AutoCloseable {
     /** The subjects whose subscription on the link must be made, repeated or ended. */
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
 
-    private final Set<String> denied = ConcurrentHashMap.newKeySet();
+    /** The subjects that the link has denied, each with the number of that denial. */
+    private final Map<String, Long> denied = new ConcurrentHashMap<>();
+
+    private final AtomicLong denials = new AtomicLong();
+    private final RoomGrants grants = new RoomGrants();
 
     // Guarded by this session.
     private State state = State.STARTING;
@@ -80,6 +91,11 @@ public final class BusSession implements AutoCloseable {
         this.onEnd = onEnd;
         this.maintenance = new SerialTask(runtime, ClientRuntime.Work.CONNECTION, this::maintain, onEnd);
         this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::askWhetherRevoked, onEnd);
+    }
+
+    /** Has each login name rooms that will probably be subscribed to, given in the order in which they were joined. */
+    public void expect(Collection<RoomId> rooms) {
+        grants.expect(rooms);
     }
 
     /**
@@ -119,7 +135,20 @@ public final class BusSession implements AutoCloseable {
     public void unsubscribe(GrantedSubject subject) {
         subscribed.computeIfPresent(
                 subject.subject(), (name, known) -> known.subject().equals(subject) ? null : known);
+        subject.room().ifPresent(grants::forget);
         change(subject.subject());
+    }
+
+    /** Repeats the denied subscriptions now, since the node may have granted them. */
+    public void retryDenied() {
+        denied.forEach(this::retry);
+    }
+
+    /** Repeats a subscription unless that was done since a denial: replacing a granted one could lose messages. */
+    private void retry(String subject, long denial) {
+        if (denial != RETRYING && denied.replace(subject, denial, RETRYING)) {
+            change(subject);
+        }
     }
 
     private void change(String subject) {
@@ -165,9 +194,12 @@ public final class BusSession implements AutoCloseable {
 
     /** Returns a new link; empty if the session was closed meanwhile. */
     private Optional<BusLink> connect() {
+        List<RoomId> rooms = subscribed.values().stream()
+                .flatMap(each -> each.subject().room().stream())
+                .toList();
         BusLink next;
         try {
-            next = connector.connect(nodes.buses(lostServer), new LinkEvents());
+            next = connector.connect(nodes.buses(lostServer), grants.beginLogin(rooms), new LinkEvents());
         } catch (IOException e) {
             noteFailure(e);
             inquiry.request();
@@ -213,6 +245,7 @@ public final class BusSession implements AutoCloseable {
                 current.unsubscribe(subject);
             }
         }
+        requestDeniedRooms(current);
         if (unanswered.isEmpty()) {
             return;
         }
@@ -229,12 +262,20 @@ public final class BusSession implements AutoCloseable {
         }
         for (String subject : unanswered) {
             Subscribed answered = subscribed.get(subject);
-            if (answered != null && !denied.contains(subject) && !changed.contains(subject)) {
+            if (answered != null && !denied.containsKey(subject) && !changed.contains(subject)) {
                 answered.retries().reset();
+                answered.subject().room().ifPresent(grants::granted);
                 answered.subject().granted(current);
             }
         }
         unanswered.clear();
+    }
+
+    private void requestDeniedRooms(BusLink current) {
+        List<RoomId> rooms = grants.takeRequest();
+        if (!rooms.isEmpty()) {
+            current.requestRooms(rooms);
+        }
     }
 
     private synchronized boolean isConnecting() {
@@ -271,12 +312,25 @@ public final class BusSession implements AutoCloseable {
 
         @Override
         public void denied(String subject) {
+            if (subject.equals(BusSubjects.grantRequests(nodes.self()))) {
+                grants.stopRequests();
+            }
+            long denial = denials.incrementAndGet();
             subscribed.forEach((name, each) -> {
-                if ((name.equals(subject) || each.subject().publishesOn(subject)) && denied.add(name)) {
+                if ((name.equals(subject) || each.subject().publishesOn(subject))
+                        && denied.putIfAbsent(name, denial) == null) {
                     each.subject().denied();
-                    runtime.schedule(each.retries().next(), () -> change(name));
+                    each.subject().room().ifPresent(this::deniedRoom);
+                    runtime.schedule(each.retries().next(), () -> retry(name, denial));
                 }
             });
+        }
+
+        private void deniedRoom(RoomId room) {
+            if (grants.denied(room, runtime.nanoTime())) {
+                listener.onRoomDenied(room);
+            }
+            maintenance.request();
         }
 
         @Override

@@ -1,9 +1,17 @@
 package io.unibus.client.internal.bus;
 
+import io.unibus.protocol.RoomId;
+import java.util.Optional;
+
 /** A subject that a {@link BusSession} keeps subscribed on every link. Its methods must not block. */
 public interface GrantedSubject {
     /** Returns the subject to subscribe to. */
     String subject();
+
+    /** Returns the room whose grant it needs, which the session then asks for. */
+    default Optional<RoomId> room() {
+        return Optional.empty();
+    }
 
     /** Handles a message, on the thread that reads from the link. */
     void arrived(BusMessage message);

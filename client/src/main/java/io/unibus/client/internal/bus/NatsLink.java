@@ -9,16 +9,22 @@ import io.nats.client.Options;
 import io.nats.client.ReadListener;
 import io.nats.client.Statistics;
 import io.nats.client.Subscription;
+import io.nats.client.api.ServerInfo;
 import io.nats.client.impl.Headers;
 import io.unibus.client.FilteredDataPort;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.GrantRequest;
+import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,6 +62,7 @@ public final class NatsLink implements BusLink {
             "permissions violation for (subscription|publish) to \"([^\"]+)\".*", Pattern.CASE_INSENSITIVE);
 
     private final Connection connection;
+    private final Endpoint self;
     private final String server;
     private final AtomicLong discarded;
     private final Map<String, Subscription> subscriptions = new ConcurrentHashMap<>();
@@ -63,15 +70,16 @@ public final class NatsLink implements BusLink {
     /** Held during a flush, or the library's counter of flushes would count those of others. It guards nothing else. */
     private final ReentrantLock flushing = new ReentrantLock();
 
-    private NatsLink(Connection connection, AtomicLong discarded) {
+    private NatsLink(Connection connection, Endpoint self, AtomicLong discarded) {
         this.connection = connection;
+        this.self = self;
         this.server = String.valueOf(connection.getConnectedUrl());
         this.discarded = discarded;
     }
 
     /** @param tls the trusted certificates; empty for those of the platform */
     public static Connector connector(BusLogin login, String inboxPrefix, Optional<SSLContext> tls) {
-        return (servers, events) -> {
+        return (servers, rooms, events) -> {
             AtomicLong discarded = new AtomicLong();
             AtomicReference<@Nullable SSLException> distrust = new AtomicReference<>();
             Options.Builder options = Options.builder()
@@ -80,6 +88,7 @@ public final class NatsLink implements BusLink {
                     .noEcho()
                     .connectionName("unibus client")
                     .authHandler(login)
+                    .token(GrantRequest.loginToken(rooms).toCharArray())
                     .inboxPrefix(inboxPrefix)
                     .connectionTimeout(CONNECT_LIMIT)
                     .maxReconnects(0)
@@ -97,7 +106,7 @@ public final class NatsLink implements BusLink {
                     });
             tls.ifPresent(options::sslContext);
             try {
-                return new NatsLink(Nats.connect(options.build()), discarded);
+                return new NatsLink(Nats.connect(options.build()), login.endpoint(), discarded);
             } catch (IOException e) { // which lacks the reason
                 throw Objects.requireNonNullElse(distrust.get(), e);
             }
@@ -136,6 +145,16 @@ public final class NatsLink implements BusLink {
             Optional.ofNullable(subscriptions.remove(subject)).ifPresent(Subscription::unsubscribe);
         } catch (IllegalStateException e) {
             ClientLog.debug("not unsubscribed from {0} on a link that has ended: {1}", subject, e.getMessage());
+        }
+    }
+
+    @Override
+    public void requestRooms(List<RoomId> rooms) {
+        ServerInfo info = connection.getServerInfo();
+        for (int from = 0; from < rooms.size(); from += GrantRequest.MOST_ROOMS) {
+            List<RoomId> part = rooms.subList(from, Math.min(rooms.size(), from + GrantRequest.MOST_ROOMS));
+            GrantRequest request = new GrantRequest(info.getServerId(), info.getClientId(), part);
+            boolean unused = publish(BusSubjects.grantRequests(self), "", request.toBytes()); // repeated while denied
         }
     }
 

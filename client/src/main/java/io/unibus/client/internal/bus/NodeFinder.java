@@ -33,6 +33,10 @@ public final class NodeFinder {
         this.control = control;
     }
 
+    Endpoint self() {
+        return self;
+    }
+
     /**
      * Fetches the list of nodes, and returns whether it has changed.
      *

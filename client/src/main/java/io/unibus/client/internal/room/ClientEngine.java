@@ -92,6 +92,7 @@ public final class ClientEngine {
     /** Connects, and opens the joined rooms. Closes the client if that fails. */
     public void start() {
         try {
+            session.expect(setup.memory().joined());
             session.open(new HintSubject(BusSubjects.hints(setup.signer().endpoint())));
             directory.start();
             patrol.start();
@@ -115,7 +116,7 @@ public final class ClientEngine {
         }
     }
 
-    /** The subject on which nodes tell that the rooms of this identity have changed. */
+    /** The subject on which nodes tell that the rooms of this identity have changed, or that one was granted. */
     private final class HintSubject implements GrantedSubject {
         private final String subject;
         private boolean wasDisconnected;
@@ -131,6 +132,7 @@ public final class ClientEngine {
 
         @Override
         public void arrived(BusMessage hint) {
+            session.retryDenied();
             directory.requestUpdate();
         }
 

@@ -45,6 +45,7 @@ public final class RoomLane implements GrantedSubject {
      */
     record Subjects(String heard, String published, boolean hasHistory) {}
 
+    private final RoomId room;
     private final Subjects subjects;
     private final RoomCodec codec;
     private final ChainUpdater chain;
@@ -75,6 +76,7 @@ public final class RoomLane implements GrantedSubject {
             Optional<BusLink> linkAtFetch,
             ClientParts client,
             Consumer<Throwable> onFailure) {
+        this.room = room;
         this.subjects = subjects;
         this.codec = codec;
         this.chain = chain;
@@ -161,6 +163,11 @@ public final class RoomLane implements GrantedSubject {
     @Override
     public String subject() {
         return subjects.heard();
+    }
+
+    @Override
+    public Optional<RoomId> room() {
+        return Optional.of(room);
     }
 
     @Override

@@ -16,6 +16,21 @@ public final class GuardedListener implements ClientListener {
         this.listener = listener;
     }
 
+    /** Returns whether a listener has an {@link #onInvitation} of its own, for which invitations must be verified. */
+    public static boolean handlesInvitations(ClientListener listener) {
+        if (listener instanceof GuardedListener guarded) {
+            return handlesInvitations(guarded.listener);
+        }
+        try {
+            return listener.getClass()
+                            .getMethod("onInvitation", RoomInvitation.class)
+                            .getDeclaringClass()
+                    != ClientListener.class;
+        } catch (NoSuchMethodException e) { // as in a native image without that entry
+            return true;
+        }
+    }
+
     private static void tell(Runnable event) {
         ClientFailures.thrownBy(event).ifPresent(failure -> ClientLog.warn("the listener has failed", failure));
     }
@@ -43,6 +58,11 @@ public final class GuardedListener implements ClientListener {
     @Override
     public void onRoomBroken(RoomId room, ClientException reason) {
         tell(() -> listener.onRoomBroken(room, reason));
+    }
+
+    @Override
+    public void onRoomDenied(RoomId room) {
+        tell(() -> listener.onRoomDenied(room));
     }
 
     @Override

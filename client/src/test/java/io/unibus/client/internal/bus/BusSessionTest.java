@@ -10,13 +10,17 @@ import io.unibus.client.RevokedException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.runtime.ManualRuntime;
 import io.unibus.client.internal.runtime.RecordingListener;
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class BusSessionTest {
@@ -43,6 +47,11 @@ final class BusSessionTest {
         @Override
         public String subject() {
             return name;
+        }
+
+        @Override
+        public Optional<RoomId> room() {
+            return name.equals("hints") ? Optional.empty() : Optional.of(new RoomId(name));
         }
 
         @Override
@@ -178,6 +187,71 @@ final class BusSessionTest {
         runtime.pass(Duration.ofSeconds(1));
         assertThat(room.events).endsWith("granted").containsOnlyOnce("granted");
         assertThat(hints.events).containsExactly("granted");
+    }
+
+    private static List<RoomId> ids(String... names) {
+        return Stream.of(names).map(RoomId::new).toList();
+    }
+
+    @Test
+    void aLoginNamesSubscribedRoomsThenTheNewestExpectedOnesAndNoEndedOne() {
+        session.expect(ids("old", "ended", "new"));
+        RecordingSubject ended = new RecordingSubject("ended");
+        openWithRoom();
+        session.subscribe(ended);
+        session.unsubscribe(ended);
+        runtime.runReady();
+        assertThat(nodes.link().named).containsExactly(ids("new", "ended", "old"));
+
+        nodes.link().close();
+        runtime.runReady();
+
+        assertThat(nodes.link().named).containsExactly(ids("room", "new", "old"));
+    }
+
+    @Test
+    void aDeniedRoomIsRequestedAtOnceAndSubscribedOnlyOnceMoreAfterTheAnswer() {
+        session.expect(ids("expected"));
+        nodes.onLogin = link -> link.forbidden.add("room");
+        openWithRoom();
+        assertThat(nodes.link().named).containsExactly(ids("expected"), ids("room", "expected"));
+
+        nodes.link().forbidden.clear();
+        session.retryDenied();
+        runtime.runReady();
+        assertThat(room.events).containsExactly("denied", "granted");
+
+        session.retryDenied();
+        runtime.pass(Duration.ofMinutes(1));
+        assertThat(room.events).containsExactly("denied", "granted");
+        assertThat(nodes.links).hasSize(1);
+    }
+
+    @Test
+    void aNodeThatDeniesRequestsForRoomsGetsNoMore() {
+        nodes.onLogin = link -> link.forbidden.add("room");
+        openWithRoom();
+
+        nodes.link().events().denied(BusSubjects.grantRequests(SELF));
+        runtime.pass(Duration.ofSeconds(5));
+
+        assertThat(nodes.link().named).containsExactly(ids(), ids("room"));
+    }
+
+    @Test
+    void aRoomThatStaysDeniedIsReportedOnceAndStillAskedFor() {
+        nodes.onLogin = link -> link.forbidden.add("room");
+        openWithRoom();
+        runtime.pass(RoomGrants.PATIENCE.minusSeconds(1));
+        assertThat(listener.events).doesNotContain("denied room");
+
+        runtime.pass(Duration.ofMinutes(1));
+        assertThat(listener.events).containsOnlyOnce("denied room");
+        assertThat(nodes.link().named).hasSize(1 + room.events.size());
+
+        nodes.link().forbidden.clear();
+        runtime.pass(Duration.ofSeconds(10));
+        assertThat(room.events).endsWith("granted");
     }
 
     @Test

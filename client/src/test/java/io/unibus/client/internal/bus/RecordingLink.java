@@ -1,5 +1,6 @@
 package io.unibus.client.internal.bus;
 
+import io.unibus.protocol.RoomId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,9 @@ public final class RecordingLink implements BusLink {
     public final List<BusMessage> published = new CopyOnWriteArrayList<>();
     public final Set<String> subscriptions = ConcurrentHashMap.newKeySet();
     public final AtomicInteger flushes = new AtomicInteger();
+
+    /** The rooms that the client has named: first at the login, then with each request. */
+    public final List<List<RoomId>> named = new CopyOnWriteArrayList<>();
 
     /** The subjects whose subscription the server denies. */
     public final Set<String> forbidden = ConcurrentHashMap.newKeySet();
@@ -99,6 +103,11 @@ public final class RecordingLink implements BusLink {
     @Override
     public void unsubscribe(String subject) {
         subscriptions.remove(subject);
+    }
+
+    @Override
+    public void requestRooms(List<RoomId> rooms) {
+        named.add(rooms);
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import java.io.IOException;
 import java.net.URI;
+import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,13 +46,14 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     }
 
     @Override
-    public BusLink connect(List<URI> servers, BusLink.Events events) throws IOException {
+    public BusLink connect(List<URI> servers, Collection<RoomId> named, BusLink.Events events) throws IOException {
         logins.incrementAndGet();
         IOException failure = loginFailures.poll();
         if (failure != null) {
             throw failure;
         }
         RecordingLink link = new RecordingLink(servers.get(0).toString(), events);
+        link.named.add(List.copyOf(named));
         links.add(link);
         onLogin.accept(link);
         return link;

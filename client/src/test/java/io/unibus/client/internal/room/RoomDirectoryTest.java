@@ -47,6 +47,29 @@ final class RoomDirectoryTest {
     }
 
     @Test
+    void theLoginNamesJoinedRoomsAndNoInvitation() {
+        RoomId joined = client.addJoined("joined");
+        client.addInvitation("offered");
+
+        client.start();
+
+        assertThat(client.nodes.link().named).containsExactly(List.of(joined));
+    }
+
+    @Test
+    void aHintHasADeniedRoomTriedAgainAtOnce() {
+        client.nodes.onLogin = link -> link.forbidden.add("room");
+        RoomId id = client.addJoined("room");
+        client.start();
+        runtime.runReady();
+
+        client.nodes.link().forbidden.clear();
+        hint();
+
+        assertThat(directory.join(id).messages().isGranted()).isTrue();
+    }
+
+    @Test
     void anIdleClientAsksAboutNoRoom() {
         IntStream.range(0, 50).forEach(i -> client.addJoinedWithHistory("room" + i));
         client.addInvitation("offered");

@@ -44,6 +44,11 @@ public final class RecordingListener implements ClientListener {
     }
 
     @Override
+    public void onRoomDenied(RoomId room) {
+        add("denied " + room);
+    }
+
+    @Override
     public void onRoomLeft(RoomId room) {
         add("left " + room);
     }

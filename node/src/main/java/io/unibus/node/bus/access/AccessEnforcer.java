@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,10 +35,12 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
     private static final Duration REMOTE_GRACE = Duration.ofMillis(300);
 
     private static final Duration RETRY = Duration.ofMillis(200);
+    private static final String LOST_PERMISSIONS = "has lost permissions";
 
     private final PeerConnectionRegistry registry;
     private final ServerRequests servers;
     private final GrantReloader reloader;
+    private final LongSupplier nanoTime;
     private final DaemonWorker worker = new DaemonWorker("bus-access");
     private final DaemonWorker kicks = new DaemonWorker("bus-kicks");
     private volatile Optional<ControlPlane> control = Optional.empty();
@@ -47,10 +50,12 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
     private boolean allChanged;
     private boolean checkIsDue;
 
-    AccessEnforcer(PeerConnectionRegistry registry, ServerRequests servers, GrantReloader reloader) {
+    AccessEnforcer(
+            PeerConnectionRegistry registry, ServerRequests servers, GrantReloader reloader, LongSupplier nanoTime) {
         this.registry = registry;
         this.servers = servers;
         this.reloader = reloader;
+        this.nanoTime = nanoTime;
     }
 
     /**
@@ -146,29 +151,34 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
 
     private void compare(Endpoint endpoint, BusAccess access) {
         for (PeerConnection connection : registry.of(endpoint)) {
-            PeerConnection.Effect effect = connection.compare(access);
+            PeerConnection.Effect effect = connection.compare(access, nanoTime.getAsLong());
             if (connection.isLocal() && effect == PeerConnection.Effect.LOSS) {
-                kick(connection);
+                kick(connection, LOST_PERMISSIONS);
             } else if (connection.isLocal() && effect == PeerConnection.Effect.GAIN) {
-                reloader.request();
+                reloader.request(connection);
             } else if (effect == PeerConnection.Effect.LOSS) {
                 kicks.after(REMOTE_GRACE.toMillis(), () -> kickRemote(connection));
             }
         }
     }
 
+    /** Closes the connections of an endpoint to this node. */
+    void closeLocal(Endpoint endpoint, String reason) {
+        registry.of(endpoint).stream().filter(PeerConnection::isLocal).forEach(connection -> kick(connection, reason));
+    }
+
     private void kickRemote(PeerConnection connection) {
         if (registry.find(connection.id()).isPresent() && isEnforced.test(connection.serverName())) {
-            kick(connection);
+            kick(connection, LOST_PERMISSIONS);
         }
     }
 
-    private void kick(PeerConnection connection) {
+    private void kick(PeerConnection connection, String reason) {
         var unused = servers.kick(connection.id()).whenComplete((closed, failure) -> {
             if (failure == null) {
                 registry.remove(connection.id());
                 if (closed) {
-                    log.info("closed a connection of {}, which has lost permissions", connection.endpoint());
+                    log.info("closed a connection of {}, which {}", connection.endpoint(), reason);
                 }
             } else if (registry.find(connection.id()).isPresent()) {
                 log.debug("a connection of {} could not be closed: {}", connection.endpoint(), failure.toString());

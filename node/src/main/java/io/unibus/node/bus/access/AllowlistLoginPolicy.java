@@ -256,17 +256,18 @@ public final class AllowlistLoginPolicy implements LoginPolicy, AutoCloseable {
             refuseDelayed(login.request(), Optional.of(endpoint), DenialReason.TOO_MANY_CONNECTIONS, login.reply());
             return;
         }
-        boolean changedMeanwhile = connection.grant(access.rooms());
-        login.reply().allow(BusPermissions.of(endpoint, access.rooms()));
-        if (access.omitted() > 0 && isLogDue(tooManyRoomsLogged)) {
+        Set<GrantedRoom> rooms = connection.grant(access, nanoTime.getAsLong());
+        login.reply().allow(BusPermissions.of(endpoint, rooms));
+        int omitted = connection.namesRooms() ? 0 : access.memberships().size() - rooms.size();
+        if (omitted > 0 && isLogDue(tooManyRoomsLogged)) {
             log.warn(
                     "{} cannot use {} of its rooms on the bus, those that it joined last, since one login can list only"
                             + " {}: remove it from some",
                     endpoint,
-                    access.omitted(),
-                    access.rooms().size());
+                    omitted,
+                    rooms.size());
         }
-        if (changedMeanwhile) {
+        if (connection.hasChangedMeanwhile()) {
             enforcer.accessMayHaveChanged(endpoint);
         }
     }

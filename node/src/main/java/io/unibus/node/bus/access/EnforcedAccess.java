@@ -6,9 +6,12 @@ import io.unibus.node.bus.login.LoginPolicy;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
+import io.unibus.protocol.Endpoint;
 import io.unibus.store.Store;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,24 +25,28 @@ public final class EnforcedAccess implements AutoCloseable {
     private final Supplier<Optional<String>> ownServer;
     private final GrantReloader reloader;
     private final AccessEnforcer enforcer;
+    private final GrantRequestReceiver requests;
     private final ConnectionTracker tracker;
     private final AllowlistLoginPolicy policy;
 
     /**
      * @param ownServer the id of this node's server; empty while it is not running
      * @param answersLogins returns whether this node can answer the authorization callout
+     * @param onGranted receives the endpoints whose connections have got rooms that they named
      * @param account the account of the peers
      */
     public EnforcedAccess(
             ServerRequests servers,
             Supplier<Optional<String>> ownServer,
             BooleanSupplier answersLogins,
+            Consumer<Collection<Endpoint>> onGranted,
             String account,
             DenialCounter denials,
             LongSupplier nanoTime) {
         this.ownServer = ownServer;
-        this.reloader = new GrantReloader(servers, ownServer, answersLogins, nanoTime);
-        this.enforcer = new AccessEnforcer(registry, servers, reloader);
+        this.reloader = new GrantReloader(servers, ownServer, answersLogins, onGranted, nanoTime);
+        this.enforcer = new AccessEnforcer(registry, servers, reloader, nanoTime);
+        this.requests = new GrantRequestReceiver(registry, enforcer, nanoTime);
         this.tracker =
                 new ConnectionTracker(registry, servers, ownServer, account, nanoTime, enforcer::accessMayHaveChanged);
         this.policy = new AllowlistLoginPolicy(registry, enforcer, denials, nanoTime);
@@ -52,6 +59,11 @@ public final class EnforcedAccess implements AutoCloseable {
     /** Subscribes to the events of connections, on a new login to the system account. */
     public void follow(Connection system) {
         tracker.follow(system);
+    }
+
+    /** Subscribes to the requests of peers for further rooms, on a new login that serves nothing else. */
+    public void followRequests(Connection control) {
+        requests.follow(control);
     }
 
     /** Lists the connections of all servers at once, since events may have been lost while there was no login. */

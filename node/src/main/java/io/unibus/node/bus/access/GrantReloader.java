@@ -2,11 +2,15 @@ package io.unibus.node.bus.access;
 
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.protocol.Endpoint;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -20,91 +24,93 @@ import org.slf4j.LoggerFactory;
 final class GrantReloader implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GrantReloader.class);
 
-    /** The time in which grants are collected for one reload. */
-    private static final Duration GATHER = Duration.ofMillis(150);
-
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private final ServerRequests servers;
     private final Supplier<Optional<String>> ownServer;
     private final BooleanSupplier answersLogins;
+    private final Consumer<Collection<Endpoint>> onGranted;
     private final LongSupplier nanoTime;
     private final DaemonWorker worker = new DaemonWorker("bus-reload");
+    private final ReloadPacer pacer = new ReloadPacer(); // used by the worker only
+
+    /** The endpoints to tell after the next reload. */
+    private final Set<Endpoint> waiting = new HashSet<>();
 
     private boolean isDue;
-    private Duration lastReload = Duration.ZERO;
-
-    /** The time at which the last reload ended; empty during a reload, and before the first. */
-    private OptionalLong idleSince = OptionalLong.empty();
-
     private boolean isFailing; // used by the worker only
 
     /**
      * @param ownServer the id of this node's server; empty while it is not running
      * @param answersLogins returns whether this node can answer the authorization callout; without that, a reload would
      *     close connections
+     * @param onGranted receives the endpoints whose connections have got rooms that they named
      */
     GrantReloader(
             ServerRequests servers,
             Supplier<Optional<String>> ownServer,
             BooleanSupplier answersLogins,
+            Consumer<Collection<Endpoint>> onGranted,
             LongSupplier nanoTime) {
         this.servers = servers;
         this.ownServer = ownServer;
         this.answersLogins = answersLogins;
+        this.onGranted = onGranted;
         this.nanoTime = nanoTime;
     }
 
-    /** Requests a reload, which happens soon. */
-    void request() {
-        Duration pause;
-        synchronized (this) {
-            if (isDue) {
-                return;
-            }
-            isDue = true;
-            // New logins wait during a reload: leave them at least as much time between two.
-            long now = nanoTime.getAsLong();
-            Duration left = lastReload.minusNanos(now - idleSince.orElse(now));
-            pause = left.compareTo(GATHER) > 0 ? left : GATHER;
+    /** Requests a reload for a connection that has gained permissions. Never blocks. */
+    synchronized void request(PeerConnection connection) {
+        if (connection.namesRooms()) {
+            waiting.add(connection.endpoint());
         }
-        worker.after(pause.toMillis(), this::reload);
+        if (!isDue) {
+            isDue = true;
+            worker.execute(this::schedule); // after a reload that is under way, whose duration counts
+        }
+    }
+
+    private void schedule() {
+        worker.after(pacer.delay(nanoTime.getAsLong()).toMillis(), this::reload);
+    }
+
+    private synchronized Set<Endpoint> takeWaiting() {
+        Set<Endpoint> taken = Set.copyOf(waiting);
+        waiting.clear();
+        isDue = false;
+        return taken;
     }
 
     private void reload() {
-        synchronized (this) {
-            isDue = false;
-            idleSince = OptionalLong.empty();
-        }
+        Set<Endpoint> served = takeWaiting();
         Optional<String> server = ownServer.get().filter(id -> answersLogins.getAsBoolean());
         if (server.isEmpty()) {
-            requestLater("nats-server is being started");
+            repeatLater(served, "nats-server is being started");
             return;
         }
         long begun = nanoTime.getAsLong();
         try {
             servers.reload(server.get()).get();
             isFailing = false;
-            rememberDuration(Duration.ofNanos(nanoTime.getAsLong() - begun));
+            pacer.reloaded(begun, nanoTime.getAsLong());
+            onGranted.accept(served);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            requestLater(String.valueOf(e.getCause()));
+            repeatLater(served, String.valueOf(e.getCause()));
         }
     }
 
-    private synchronized void rememberDuration(Duration reload) {
-        lastReload = reload.compareTo(LONGEST_PAUSE) < 0 ? reload : LONGEST_PAUSE;
-        idleSince = OptionalLong.of(nanoTime.getAsLong());
-    }
-
-    private void requestLater(String reason) {
+    private synchronized void repeatLater(Set<Endpoint> unserved, String reason) {
         if (!isFailing) {
             isFailing = true;
             log.info("new permissions could not be passed to nats-server yet, trying again: {}", reason);
         }
-        worker.after(RETRY.toMillis(), this::request);
+        waiting.addAll(unserved);
+        if (!isDue) {
+            isDue = true;
+            worker.after(RETRY.toMillis(), this::reload);
+        }
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.control.BusAccess;
 import io.unibus.node.control.GrantedRoom;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -18,6 +20,9 @@ final class PeerConnection {
     private final Endpoint endpoint;
     /** The time of the login, in nanoseconds of this process's clock. */
     private final long enteredAtNanos;
+
+    /** Present if it wants only the rooms that it names. */
+    private final Optional<RoomSelection> selection;
 
     /** The rooms of its permissions; null while the login is being decided. */
     private @Nullable Set<GrantedRoom> granted;
@@ -35,6 +40,7 @@ final class PeerConnection {
         this.local = local;
         this.endpoint = endpoint;
         this.enteredAtNanos = enteredAtNanos;
+        this.selection = request.namedRooms().map(RoomSelection::new);
     }
 
     /** Creates a connection to this node's server. */
@@ -76,35 +82,51 @@ final class PeerConnection {
         return enteredAtNanos;
     }
 
+    boolean namesRooms() {
+        return selection.isPresent();
+    }
+
+    /** Notes rooms that it asks for, which the next {@link #compare} adds if its endpoint has them. */
+    synchronized void request(Collection<RoomId> rooms) {
+        selection.ifPresent(named -> named.request(rooms));
+    }
+
+    private Set<GrantedRoom> select(BusAccess.Granted access, long nowNanos) {
+        Set<GrantedRoom> held = granted().orElse(Set.of());
+        return selection.map(named -> named.select(access, held, nowNanos)).orElseGet(access::rooms);
+    }
+
     /** Returns the rooms of its permissions; empty while its login is being decided. */
     synchronized Optional<Set<GrantedRoom>> granted() {
         return Optional.ofNullable(granted);
     }
 
-    /**
-     * Sets the rooms of its permissions.
-     *
-     * @return whether the access of the endpoint has changed since the login began, and must be compared again
-     */
-    synchronized boolean grant(Set<GrantedRoom> rooms) {
-        granted = rooms;
+    /** Sets the rooms of its permissions at its login, and returns them. */
+    synchronized Set<GrantedRoom> grant(BusAccess.Granted access, long nowNanos) {
+        granted = select(access, nowNanos);
+        return granted;
+    }
+
+    /** Returns whether the access of the endpoint has changed while the login was decided, and must be compared again. */
+    synchronized boolean hasChangedMeanwhile() {
         return changedMeanwhile;
     }
 
     /**
      * Compares its permissions with the present access of its endpoint, and adds new ones. After a loss, it keeps only those
      * that remain: the server may ask for them again before it closes the connection. The permissions that another
-     * node has granted are not known here; they are assumed to be the access of the endpoint at the first comparison.
+     * node has granted are not known here; they are assumed to be what this node would grant at the first comparison.
      */
-    synchronized Effect compare(BusAccess access) {
-        Optional<Set<GrantedRoom>> now =
-                access instanceof BusAccess.Granted rooms ? Optional.of(rooms.rooms()) : Optional.empty();
-        if (granted == null) {
+    synchronized Effect compare(BusAccess access, long nowNanos) {
+        if (granted == null && local) {
             changedMeanwhile = true;
-            if (!local) {
-                granted = now.orElse(null);
-            }
-            return !local && established && now.isEmpty() ? Effect.LOSS : Effect.NONE;
+            return Effect.NONE;
+        }
+        Optional<Set<GrantedRoom>> now =
+                access instanceof BusAccess.Granted rooms ? Optional.of(select(rooms, nowNanos)) : Optional.empty();
+        if (granted == null) {
+            granted = now.orElse(null);
+            return established && now.isEmpty() ? Effect.LOSS : Effect.NONE;
         }
         Set<GrantedRoom> present = now.orElse(Set.of());
         if (closing || now.isEmpty() || !present.containsAll(granted)) {

@@ -9,9 +9,12 @@ import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.control.DenialReason;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.EndpointSignatures;
+import io.unibus.protocol.GrantRequest;
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.RoomId;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param user the user name that the client sent; after a reload, the name in the previous answer, {@link #PEER}
  * @param nkey the public key that the client claims to have; empty after a reload
  * @param signature the client's signature of {@code nonce}, in standard or URL-safe base64
+ * @param namedRooms the rooms that the client wants; empty if it wants all, and after a reload
  */
 public record AuthRequest(
         ConnectionId connection,
@@ -35,7 +39,8 @@ public record AuthRequest(
         Optional<String> user,
         Optional<String> nkey,
         Optional<String> signature,
-        Optional<String> nonce) {
+        Optional<String> nonce,
+        Optional<List<RoomId>> namedRooms) {
 
     /** The user name of all peers on the server. Its password matches nothing, so nobody can log in with it. */
     public static final String PEER = "peer";
@@ -60,7 +65,8 @@ public record AuthRequest(
                     text(options, "user"),
                     text(options, "nkey"),
                     text(options, "sig"),
-                    text(client, "nonce"));
+                    text(client, "nonce"),
+                    text(options, "auth_token").flatMap(GrantRequest::roomsOfToken));
         } catch (JsonParseException | IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new MalformedException("request", "the server's request is no JWT");
         }

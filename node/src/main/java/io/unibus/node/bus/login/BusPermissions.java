@@ -28,7 +28,7 @@ public record BusPermissions(String toJson) {
 
     /**
      * Returns the permissions of a member of rooms: publish and subscribe in them, send requests to their members,
-     * receive hints, answer requests, and receive answers in its own inbox.
+     * receive hints, ask for further rooms, answer requests, and receive answers in its own inbox.
      *
      * <p>Neither list is ever empty, which nats-server takes for all subjects. {@code allow_responses} is not used: a
      * peer that sends a request could choose any subject for the answer, and the responder would be allowed to publish
@@ -36,7 +36,8 @@ public record BusPermissions(String toJson) {
      * answer to any subject.
      */
     public static BusPermissions of(Endpoint endpoint, Collection<GrantedRoom> rooms) {
-        SubjectAllowlist publishable = allowlist(rooms, GrantedRoom::published, BusSubjects.ALL_INBOXES);
+        SubjectAllowlist publishable =
+                allowlist(rooms, GrantedRoom::published, BusSubjects.ALL_INBOXES, BusSubjects.grantRequests(endpoint));
         return new BusPermissions(BEGIN + "\"pub\":{\"allow\":" + list(publishable) + "},\"sub\":{\"allow\":"
                 + list(subscribable(endpoint, rooms)) + "}}");
     }

@@ -61,6 +61,11 @@ final class StderrNotices implements ClientListener {
     }
 
     @Override
+    public void onRoomDenied(RoomId room) {
+        tell("the bus keeps denying room " + room + ", still trying: leave some rooms, or see the log of the node");
+    }
+
+    @Override
     public void onRoomLeft(RoomId room) {
         onEnd.accept(
                 room, new FatalException(ExitCode.UNEXPECTED, "you are not a member of room " + room + " any more"));
