@@ -89,8 +89,8 @@ public final class UnibusClient implements AutoCloseable {
 
     /**
      * Returns a room that this identity is a member of, and joins it if necessary, whoever signed the invitation. Waits
-     * until the bus grants the subscription, which takes up to two seconds for a new or newly joined room, and at most
-     * five.
+     * until the bus grants the subscription, which for a new or newly joined room takes longer the more connections the
+     * node has, and at most five seconds.
      *
      * @throws ProblemException {@code room-not-found} when this identity is not a member
      */
@@ -115,7 +115,7 @@ public final class UnibusClient implements AutoCloseable {
 
     /**
      * Returns the rooms that this identity was added to but has not joined. {@link #room} joins one, {@link #leave}
-     * declines.
+     * declines. Invitations are verified only for a program that uses them, so the first call may wait for that, up to 10 s.
      */
     public List<RoomInvitation> invitations() {
         return directory.invitations();

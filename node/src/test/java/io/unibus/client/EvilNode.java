@@ -145,6 +145,11 @@ final class EvilNode implements AutoCloseable {
                         .getBytes(UTF_8));
     }
 
+    /** Returns the method and path of each request. */
+    List<String> requests() {
+        return List.copyOf(requests);
+    }
+
     /** Returns the requests that wanted to change something. */
     List<String> writes() {
         return requests.stream().filter(request -> !request.startsWith("GET ")).toList();

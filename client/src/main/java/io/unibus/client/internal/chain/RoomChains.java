@@ -9,13 +9,17 @@ import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
 import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.chain.LinkAction;
 import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.RoomLink;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -58,6 +62,49 @@ public final class RoomChains {
      */
     public Optional<PinnedChain> refresh(RoomId room) {
         return read(room, pins.find(room), pins::append);
+    }
+
+    /**
+     * Verifies the chain of a room as {@link #refresh} does, but stores nothing.
+     *
+     * @param before an earlier preview, which the chain must continue
+     */
+    public Optional<ChainPreview> preview(RoomId room, Endpoint self, Optional<ChainPreview> before) {
+        Optional<ChainPreview> known = before.or(() ->
+                pins.find(room).map(chain -> new ChainPreview(chain, lastInviter(pins.links(room, 1), self))));
+        List<Endpoint> inviters = new ArrayList<>();
+        known.flatMap(ChainPreview::inviter).ifPresent(inviters::add);
+        return read(
+                        room,
+                        known.map(ChainPreview::chain),
+                        (links, after) -> lastInviter(links, self).ifPresent(inviters::add))
+                .map(chain -> new ChainPreview(chain, inviters.stream().reduce((earlier, later) -> later)));
+    }
+
+    private static Optional<Endpoint> lastInviter(List<RoomLink> links, Endpoint invited) {
+        return links.stream()
+                .map(RoomLink::content)
+                .filter(link -> link.actions().stream()
+                        .anyMatch(action -> action instanceof LinkAction.Add
+                                && action.endpoint().equals(invited)))
+                .map(LinkContent::author)
+                .reduce((earlier, later) -> later);
+    }
+
+    /**
+     * Requires that the stored chain of a room continues a preview, so that the room which is joined is the one that was offered.
+     *
+     * @throws RoomForgedException when it does not
+     */
+    public void requireContinued(ChainPreview preview) {
+        RoomId room = preview.chain().room();
+        ChainHead head = preview.chain().head();
+        if (pins.links(room, head.number()).stream()
+                .limit(1)
+                .map(RoomLink::place)
+                .noneMatch(head::equals)) {
+            throw new RoomForgedException(room, "its chain of members is not the one that came with the invitation.");
+        }
     }
 
     private Optional<PinnedChain> read(

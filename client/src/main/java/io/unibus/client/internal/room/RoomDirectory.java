@@ -11,12 +11,16 @@ import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.GuardedListener;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,11 +34,17 @@ import java.util.stream.Collectors;
 /**
  * Keeps a client's rooms in step with those that the node lists: joins new ones, several at once, and ends those that are
  * gone. Accepts invitations automatically if their signer is one of the accepted inviters. It asks about a room only when
- * the list shows a change. Thread-safe.
+ * the list shows a change, and about an invitation only if its signer matters to the program. Thread-safe.
  */
 public final class RoomDirectory {
     /** The time for which a caller waits for rooms that other threads open, each with requests that have their own limit. */
     private static final Duration OPENING_LIMIT = Duration.ofMinutes(2);
+
+    /** The time for which the start waits for invitations, of which strangers can send any number. */
+    private static final Duration INVITATIONS_AT_START = Duration.ofSeconds(1);
+
+    /** The time for which the first call of {@link #invitations} waits for them. */
+    private static final Duration INVITATIONS_ON_DEMAND = Duration.ofSeconds(10);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
@@ -45,7 +55,12 @@ public final class RoomDirectory {
     private final RoomTable table = new RoomTable();
     private final Set<Endpoint> inviters = new CopyOnWriteArraySet<>();
     private final SerialTask updating;
-    private final AtomicInteger examinations = new AtomicInteger();
+    private final InvitationQueue unverified;
+
+    /** True once the program has shown that it looks at invitations. */
+    private final AtomicBoolean showsInvitations;
+
+    private final AtomicInteger openings = new AtomicInteger();
     private final AtomicBoolean isRetryScheduled = new AtomicBoolean();
 
     /** The rooms that a thread had claimed while a list came, so that it may have missed a change. */
@@ -59,13 +74,16 @@ public final class RoomDirectory {
         this.opensAll = opensAll;
         this.updating =
                 new SerialTask(client.runtime(), ClientRuntime.Work.REQUESTS, this::tryUpdate, client.onFatal());
+        this.unverified = new InvitationQueue(client.runtime(), client.onFatal());
+        this.showsInvitations = new AtomicBoolean(GuardedListener.handlesInvitations(client.listener()));
     }
 
     /** Opens the rooms that were joined before, and waits for them. */
     public void start() {
         if (opensAll) {
             update();
-            boolean unused = client.runtime().await(() -> examinations.get() == 0 || table.isStopped(), OPENING_LIMIT);
+            unverified.awaitEmpty(INVITATIONS_AT_START);
+            boolean unused = client.runtime().await(() -> openings.get() == 0 || table.isStopped(), OPENING_LIMIT);
         }
     }
 
@@ -84,7 +102,17 @@ public final class RoomDirectory {
         table.addHandler(handler).forEach(room -> room.runHandler(() -> handler.accept(room)));
     }
 
+    /** Returns the verified invitations. The first call waits for those that nothing has needed so far. */
     public List<RoomInvitation> invitations() {
+        if (opensAll && !table.isStopped() && !showsInvitations.getAndSet(true)) {
+            try {
+                update();
+                unverified.awaitEmpty(INVITATIONS_ON_DEMAND);
+            } catch (ClientException e) {
+                ClientLog.debug("cannot verify the invitations yet: {0}", e.getMessage());
+                requestUpdate();
+            }
+        }
         return table.invitations();
     }
 
@@ -133,7 +161,7 @@ public final class RoomDirectory {
                     .orElseThrow(() -> new ProblemException(
                             404, "room-not-found", "Room " + id + " does not exist, or you are not a member of it."));
             client.memory().join(id);
-            room = opener.open(opener.verify(listed));
+            room = opener.open(opener.verify(listed, claim.offer()));
         } catch (RuntimeException | Error e) {
             release(claim, claim.before());
             throw e;
@@ -183,6 +211,7 @@ public final class RoomDirectory {
         table.remove(room -> !ids.contains(room), time).forEach(this::ended);
         table.known().stream().filter(room -> !ids.contains(room)).forEach(this::updateOnceReleased);
         Set<RoomId> joined = opensAll ? client.memory().joined() : Set.of();
+        List<MemberRoom> invited = new ArrayList<>();
         for (MemberRoom room : listed) {
             listedMeanwhile.add(room.roomId()); // first, or the claim could end between the look and this note
             Optional<RoomTable.Entry> entry = table.entry(room.roomId());
@@ -194,11 +223,26 @@ public final class RoomDirectory {
             if (entry.orElse(null) instanceof RoomTable.Entry.Joined open
                     && !open.room().isClosed()) {
                 open.room().listedWith(room.epoch());
-            } else if (entry.map(known -> isWorthALook(known, room, wasJoined, time))
-                    .orElse(opensAll)) {
-                table.claim(room.roomId(), entry).ifPresent(claim -> examineSoon(claim, room, wasJoined));
+            } else if (isWorthALook(entry, room, wasJoined, time)) {
+                if (wasJoined) {
+                    table.claim(room.roomId(), entry).ifPresent(claim -> openSoon(claim, room, claim.offer()));
+                } else {
+                    invited.add(room);
+                }
             }
         }
+        Map<Boolean, List<MemberRoom>> byNeed =
+                invited.stream().collect(Collectors.partitioningBy(this::needsVerification));
+        unverified.skip(byNeed.getOrDefault(false, List.of()));
+        unverified.replace(byNeed.getOrDefault(true, List.of()), room -> verifyInvitation(room, time));
+    }
+
+    /** Returns whether an invitation costs no request, or its signer matters. As an owner, this identity may have created the room. */
+    private boolean needsVerification(MemberRoom listed) {
+        return !RoomOpener.isListedWithChain(listed)
+                || showsInvitations.get()
+                || !inviters.isEmpty()
+                || listed.role() == MemberRole.OWNER;
     }
 
     /** Schedules another update for a room that is claimed or newer than the list, which therefore could not end it. */
@@ -209,7 +253,11 @@ public final class RoomDirectory {
         }
     }
 
-    private boolean isWorthALook(RoomTable.Entry entry, MemberRoom listed, boolean wasJoined, long listedAt) {
+    private boolean isWorthALook(Optional<RoomTable.Entry> known, MemberRoom listed, boolean wasJoined, long listedAt) {
+        if (known.isEmpty()) {
+            return opensAll;
+        }
+        RoomTable.Entry entry = known.get();
         if (entry instanceof RoomTable.Entry.Left left) {
             return opensAll && left.since() <= listedAt;
         }
@@ -220,7 +268,11 @@ public final class RoomDirectory {
                     .isPresent();
         }
         if (entry instanceof RoomTable.Entry.Invited invited) {
-            return wasJoined || !invited.listed().equals(listed) || isAccepted(invited.invitation());
+            MemberRoom before = invited.offer().listed();
+            boolean hasNews = showsInvitations.get()
+                    ? !before.equals(listed)
+                    : !before.joinedAt().equals(listed.joinedAt());
+            return wasJoined || hasNews || isAccepted(invited.offer().invitation());
         }
         return entry instanceof RoomTable.Entry.NotAdopted waiting
                 && !waiting.listed().equals(listed);
@@ -233,37 +285,50 @@ public final class RoomDirectory {
                 .isPresent();
     }
 
-    private void examineSoon(RoomTable.Claim claim, MemberRoom listed, boolean wasJoined) {
-        examinations.incrementAndGet();
+    /** Joins a room if its inviter is accepted, and reports the invitation otherwise. */
+    private void verifyInvitation(MemberRoom listed, long listedAt) {
+        Optional<RoomTable.Entry> entry = table.entry(listed.roomId());
+        if (table.isStopped() || !isWorthALook(entry, listed, false, listedAt)) {
+            return;
+        }
+        table.claim(listed.roomId(), entry).ifPresent(claim -> {
+            RoomOpener.Offer offer;
+            try {
+                offer = opener.verifyOffer(listed, claim.offer());
+            } catch (ClientException e) {
+                refused(claim, listed, e);
+                return;
+            }
+            if (isAccepted(offer.invitation())) {
+                openSoon(claim, listed, Optional.of(offer));
+                return;
+            }
+            release(claim, Optional.of(new RoomTable.Entry.Invited(offer)));
+            if (claim.offer().isEmpty()) {
+                client.listener().onInvitation(offer.invitation());
+            }
+        });
+    }
+
+    /** Joins a room in the background. */
+    private void openSoon(RoomTable.Claim claim, MemberRoom listed, Optional<RoomOpener.Offer> offer) {
+        openings.incrementAndGet();
         client.runtime().executor(ClientRuntime.Work.REQUESTS).execute(() -> {
             try {
-                examine(claim, listed, wasJoined);
+                RoomOpener.VerifiedRoom verified = opener.verify(listed, offer);
+                if (offer.isPresent()) {
+                    client.memory().join(listed.roomId());
+                }
+                begin(claim, opener.open(verified));
             } catch (ClientException e) {
                 refused(claim, listed, e);
             } catch (RuntimeException | Error e) {
                 client.onFatal().accept(e);
             } finally {
-                examinations.decrementAndGet();
+                openings.decrementAndGet();
                 client.runtime().signal();
             }
         });
-    }
-
-    /** Joins a room if it was joined before or its inviter is accepted, and reports the invitation otherwise. */
-    private void examine(RoomTable.Claim claim, MemberRoom listed, boolean wasJoined) {
-        RoomOpener.VerifiedRoom verified = opener.verify(listed);
-        if (!wasJoined) {
-            RoomInvitation invitation = opener.invitation(verified);
-            if (!isAccepted(invitation)) {
-                release(claim, Optional.of(new RoomTable.Entry.Invited(listed, invitation)));
-                if (!(claim.before().orElse(null) instanceof RoomTable.Entry.Invited)) {
-                    client.listener().onInvitation(invitation);
-                }
-                return;
-            }
-            client.memory().join(listed.roomId());
-        }
-        begin(claim, opener.open(verified));
     }
 
     private void refused(RoomTable.Claim claim, MemberRoom listed, ClientException reason) {

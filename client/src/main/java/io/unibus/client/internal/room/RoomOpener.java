@@ -5,6 +5,7 @@ import io.unibus.client.RoomForgedException;
 import io.unibus.client.RoomInvitation;
 import io.unibus.client.RoomRef;
 import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.chain.ChainPreview;
 import io.unibus.client.internal.chain.EpochKeySource;
 import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomEpochs;
@@ -15,14 +16,11 @@ import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.codec.SessionGaps;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.state.PinnedChain;
-import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.ChainState;
-import io.unibus.protocol.chain.LinkAction;
-import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.ReplayGuard;
 import java.util.List;
 import java.util.Map;
@@ -57,38 +55,71 @@ final class RoomOpener {
         this.client = client;
     }
 
-    /** @throws ClientException when no node answers, or the room differs from what its owners signed */
-    VerifiedRoom verify(MemberRoom listed) {
+    /**
+     * A verified invitation.
+     *
+     * @param listed as the node listed the room then
+     * @param preview empty in a room without encryption
+     */
+    record Offer(MemberRoom listed, RoomInvitation invitation, Optional<ChainPreview> preview) {}
+
+    /** Returns whether a node lists a room as one that needs a chain, whose verification takes requests. */
+    static boolean isListedWithChain(MemberRoom listed) {
+        return listed.policy().encrypted() || ChainRoomId.hasForm(listed.roomId());
+    }
+
+    private boolean isPlain(MemberRoom listed, Optional<ChainPreview> preview) {
+        return !isListedWithChain(listed)
+                && preview.isEmpty()
+                && chains.known(listed.roomId()).isEmpty();
+    }
+
+    /**
+     * Verifies a room, and stores its chain.
+     *
+     * @param offer the invitation that is being accepted, if it was verified
+     * @throws ClientException when no node answers, or the room differs from what its owners signed
+     */
+    VerifiedRoom verify(MemberRoom listed, Optional<Offer> offer) {
         Optional<BusLink> link = client.session().link();
         RoomId id = listed.roomId();
-        if (!listed.policy().encrypted()
-                && !ChainRoomId.hasForm(id)
-                && chains.known(id).isEmpty()) {
+        Optional<ChainPreview> preview = offer.flatMap(Offer::preview);
+        if (isPlain(listed, preview)) {
             RoomRef plain = new RoomRef(id, listed.subject(), listed.epoch(), listed.policy(), listed.role());
             return new VerifiedRoom(plain, Optional.empty(), link);
         }
         PinnedChain chain = chains.confirm(id).orElseThrow(() -> RoomChains.notAdopted(id));
+        preview.ifPresent(chains::requireContinued);
         ChainState state = chain.state();
-        ChainMember self = state.member(signer.endpoint())
-                .orElseThrow(() -> new RoomForgedException(id, "you are a member, although no owner has added you."));
-        RoomRef room = new RoomRef(id, state.subject(), state.epoch(), state.policy(), self.role());
+        RoomRef room = new RoomRef(
+                id, state.subject(), state.epoch(), state.policy(), self(state).role());
         return new VerifiedRoom(room, Optional.of(chain), link);
     }
 
-    /** Returns who has invited this identity to a room, and who is in it. */
-    RoomInvitation invitation(VerifiedRoom verified) {
-        RoomId id = verified.room().roomId();
-        Optional<Endpoint> author = Optional.empty();
-        for (RoomLink link : verified.chain().isPresent() ? chains.storedLinks(id, 1) : List.<RoomLink>of()) {
-            boolean addsSelf = link.content().actions().stream()
-                    .anyMatch(action -> action instanceof LinkAction.Add
-                            && action.endpoint().equals(signer.endpoint()));
-            author = addsSelf ? Optional.of(link.content().author()) : author;
+    private ChainMember self(ChainState state) {
+        return state.member(signer.endpoint())
+                .orElseThrow(() ->
+                        new RoomForgedException(state.room(), "you are a member, although no owner has added you."));
+    }
+
+    /**
+     * Verifies who has invited this identity to a room, and who is in it. Stores nothing.
+     *
+     * @throws ClientException as {@link #verify} does
+     */
+    Offer verifyOffer(MemberRoom listed, Optional<Offer> before) {
+        RoomId id = listed.roomId();
+        Optional<ChainPreview> known = before.flatMap(Offer::preview);
+        if (isPlain(listed, known)) {
+            return new Offer(listed, new RoomInvitation(id, listed.subject(), Optional.empty(), List.of()), known);
         }
-        List<ChainMember> members = verified.chain()
-                .map(chain -> List.copyOf(chain.state().members().values()))
-                .orElseGet(List::of);
-        return new RoomInvitation(id, verified.room().subject(), author, members);
+        ChainPreview preview =
+                chains.preview(id, signer.endpoint(), known).orElseThrow(() -> RoomChains.notAdopted(id));
+        ChainState state = preview.chain().state();
+        ChainMember unused = self(state);
+        List<ChainMember> members = List.copyOf(state.members().values());
+        return new Offer(
+                listed, new RoomInvitation(id, state.subject(), preview.inviter(), members), Optional.of(preview));
     }
 
     /** Fetches the key of a room, and returns the room, which does not listen yet. */

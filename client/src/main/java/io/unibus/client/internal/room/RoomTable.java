@@ -25,8 +25,7 @@ final class RoomTable {
         /** @param since the value of {@link #time} when it was joined */
         record Joined(JoinedRoom room, long since) implements Entry {}
 
-        /** @param listed as the node listed it when it was verified */
-        record Invited(MemberRoom listed, RoomInvitation invitation) implements Entry {}
+        record Invited(RoomOpener.Offer offer) implements Entry {}
 
         /** The room has no chain. It is looked at again when the node lists it in another way. */
         record NotAdopted(MemberRoom listed) implements Entry {}
@@ -43,7 +42,14 @@ final class RoomTable {
      *
      * @param before its state until then; empty if it was unknown
      */
-    record Claim(RoomId room, Optional<Entry> before) {}
+    record Claim(RoomId room, Optional<Entry> before) {
+        /** Returns the invitation that was verified before. */
+        Optional<RoomOpener.Offer> offer() {
+            return before.orElse(null) instanceof Entry.Invited invited
+                    ? Optional.of(invited.offer())
+                    : Optional.empty();
+        }
+    }
 
     private final Map<RoomId, Entry> entries = new LinkedHashMap<>();
     private final List<Consumer<JoinedRoom>> handlers = new ArrayList<>();
@@ -71,8 +77,9 @@ final class RoomTable {
 
     synchronized List<RoomInvitation> invitations() {
         return entries.values().stream()
-                .flatMap(entry ->
-                        entry instanceof Entry.Invited invited ? Stream.of(invited.invitation()) : Stream.empty())
+                .flatMap(entry -> entry instanceof Entry.Invited invited
+                        ? Stream.of(invited.offer().invitation())
+                        : Stream.empty())
                 .toList();
     }
 
