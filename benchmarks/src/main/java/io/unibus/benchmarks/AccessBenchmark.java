@@ -34,7 +34,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Measures the cost of bus-auth {@code enforce}: authorized reads compared with those in {@code off} and with plain
- * Undertow, logins by auth callout compared with those of nats-server's own NKey users, and the time to start.
+ * Undertow, logins by auth callout compared with those of nats-server's own NKey users, the time to start,
+ * and that until a new room can be used.
  */
 final class AccessBenchmark {
     private static final List<Integer> CLIENTS = List.of(1, 16);
@@ -81,6 +82,7 @@ final class AccessBenchmark {
                 reader.endpoint().nkey(),
                 "--handle",
                 "reader",
+                "--admin",
                 "--data-dir",
                 directory.resolve("data").toString());
         try (NodeUnderTest node = NodeUnderTest.start(run.root(), directory, "--bus-auth", mode)) {
@@ -104,6 +106,7 @@ final class AccessBenchmark {
                         baseline.logins());
             }
             if (mode.equals("enforce")) {
+                new NewRoomBenchmark(run, node, reader, directory).measure();
                 measureLoginsByRooms(node, reader);
             }
         }

@@ -16,7 +16,13 @@ final class BusLogin {
 
     /** Connects, logs in, waits until the server answers a ping, and closes the connection. */
     static void logInAndOut(URI bus, Identity identity) throws IOException {
-        try (Socket socket = new Socket(bus.getHost(), bus.getPort())) {
+        logIn(bus, identity).close();
+    }
+
+    /** Connects, logs in, and waits until the server answers a ping. The caller closes the connection. */
+    static Socket logIn(URI bus, Identity identity) throws IOException {
+        Socket socket = new Socket(bus.getHost(), bus.getPort());
+        try {
             socket.setTcpNoDelay(true);
             BufferedReader in =
                     new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
@@ -33,6 +39,10 @@ final class BusLogin {
                     throw new IOException("the login was refused: " + line);
                 }
             }
+            return socket;
+        } catch (IOException | RuntimeException e) {
+            socket.close();
+            throw e;
         }
     }
 }
