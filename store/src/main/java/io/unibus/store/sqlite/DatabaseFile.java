@@ -181,7 +181,7 @@ final class DatabaseFile {
         Properties options = new Properties();
         options.setProperty("busy_timeout", Long.toString(timeout.toMillis()));
         options.setProperty("jdbc.get_generated_keys", "false"); // otherwise each INSERT is followed by a query
-        SQLiteConnection connection = JDBC.createConnection(url, options);
+        SQLiteConnection connection = SqliteLibrary.connect(url, options);
         return new SqliteSession(connection);
     }
 

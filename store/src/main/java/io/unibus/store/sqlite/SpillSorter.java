@@ -59,7 +59,7 @@ public final class SpillSorter implements AutoCloseable {
     }
 
     private static SpillSorter create(Path directory) throws SQLException {
-        SqliteSession session = new SqliteSession(JDBC.createConnection(
+        SqliteSession session = new SqliteSession(SqliteLibrary.connect(
                 JDBC.PREFIX + "file:" + directory.resolve("rows").toUri().getRawPath(), new Properties()));
         try {
             session.execute("PRAGMA journal_mode = OFF");

@@ -11,9 +11,13 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Properties;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.sqlite.JDBC;
+import org.sqlite.SQLiteConnection;
 import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
@@ -23,7 +27,18 @@ public final class SqliteLibrary {
     private static final String LIBRARY_NAME = "org.sqlite.lib.name";
     private static final String TEMPORARY_DIRECTORY = "org.sqlite.tmpdir";
 
+    /** True once the driver may have loaded a library. A second copy beside it would crash the process. */
+    private static boolean isInUse;
+
     private SqliteLibrary() {}
+
+    /** Opens a connection, with the library that is unpacked by now, or else with the driver's own copy. */
+    static SQLiteConnection connect(String url, Properties options) throws SQLException {
+        synchronized (SqliteLibrary.class) {
+            isInUse = true;
+        }
+        return JDBC.createConnection(url, options);
+    }
 
     /**
      * Unpacks the library into {@code directory}, which is created with mode 0700, for this and later starts. Call this
@@ -31,13 +46,13 @@ public final class SqliteLibrary {
      * and the copy stays there if the process is killed.
      *
      * <p>If the library cannot be unpacked here, or not safely because others can write to the directory, the driver
-     * unpacks it in its own way. Does nothing if the system property {@code org.sqlite.lib.path} already names a
+     * unpacks it in its own way. Does nothing once a database was opened, or if the system property {@code org.sqlite.lib.path} already names a
      * library.
      *
      * @throws StoreUnusableException when the system does not load the unpacked library
      */
     public static synchronized void unpackInto(Path directory) {
-        if (System.getProperty(LIBRARY_PATH) != null) {
+        if (isInUse || System.getProperty(LIBRARY_PATH) != null) {
             return;
         }
         try {
