@@ -4,6 +4,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
 import io.unibus.client.RevokedException;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.RetryBackoff;
@@ -90,7 +91,7 @@ public final class BusSession implements AutoCloseable {
         this.listener = listener;
         this.onEnd = onEnd;
         this.maintenance = new SerialTask(runtime, ClientRuntime.Work.CONNECTION, this::maintain, onEnd);
-        this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::askWhetherRevoked, onEnd);
+        this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::askWhetherRefused, onEnd);
     }
 
     /** Has each login name rooms that will probably be subscribed to, given in the order in which they were joined. */
@@ -286,19 +287,28 @@ public final class BusSession implements AutoCloseable {
         state = isConnecting() ? State.CONNECTED : state;
     }
 
-    /** Asks a node over HTTP for the current nodes, and so whether this identity is refused for good, which the bus does not say. */
-    private void askWhetherRevoked() {
+    /**
+     * Asks a node over HTTP for the current nodes, and so whether this identity is refused for good, or the node was
+     * migrated, which the bus does not say.
+     */
+    private void askWhetherRefused() {
         try {
             nodes.fetch();
-        } catch (RevokedException e) {
-            synchronized (this) {
-                startFailure = Optional.of(e);
-            }
-            close();
-            onEnd.accept(e);
         } catch (ClientException e) {
-            ClientLog.debug("no node could be asked for the others: {0}", e.getMessage());
+            if (e instanceof RevokedException || ClientFailures.isMigration(e)) {
+                end(e);
+            } else {
+                ClientLog.debug("no node could be asked for the others: {0}", e.getMessage());
+            }
         }
+    }
+
+    private void end(ClientException reason) {
+        synchronized (this) {
+            startFailure = Optional.of(reason);
+        }
+        close();
+        onEnd.accept(reason);
     }
 
     private final class LinkEvents implements BusLink.Events {

@@ -3,6 +3,7 @@ package io.unibus.client.internal.http;
 import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ClientFailures;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
@@ -106,7 +107,8 @@ public final class ClusterHttp {
                 if (e.status() != UNAVAILABLE) {
                     throw e;
                 }
-                failure = Optional.of(e);
+                // A migration is final only if no other node may answer later.
+                failure = ClientFailures.isMigration(e) && failure.isPresent() ? failure : Optional.of(e);
                 putLast(node);
             }
         }

@@ -23,6 +23,11 @@ public final class ClientFailures {
                                 || (problem.status() == 401 && problem.code().startsWith("signature-"))));
     }
 
+    /** Returns whether a node has said that its rooms have moved to a cluster for good. */
+    public static boolean isMigration(Throwable failure) {
+        return failure instanceof ProblemException problem && problem.hasCode("store-migrated");
+    }
+
     /** Returns whether a failure says nothing about a room: the node has refused a request, or the disk was full. */
     public static boolean isOfCircumstances(ClientException failure) {
         return failure instanceof UnreachableException

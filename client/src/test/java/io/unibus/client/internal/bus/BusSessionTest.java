@@ -8,6 +8,7 @@ import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.client.RevokedException;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ManualRuntime;
 import io.unibus.client.internal.runtime.RecordingListener;
 import io.unibus.protocol.BusSubjects;
@@ -134,6 +135,19 @@ final class BusSessionTest {
         runtime.pass(Duration.ofMinutes(1));
 
         assertThat(ends).singleElement().isInstanceOf(RevokedException.class);
+        assertThat(nodes.logins).hasValue(2);
+    }
+
+    @Test
+    void aMigratedNodeEndsTheSession() {
+        refuseOverHttp(503, "store-migrated");
+        session.open(hints);
+        nodes.loginFailures.addAll(Collections.nCopies(100, refused));
+
+        nodes.link().close();
+        runtime.pass(Duration.ofMinutes(1));
+
+        assertThat(ends).singleElement().matches(ClientFailures::isMigration);
         assertThat(nodes.logins).hasValue(2);
     }
 
