@@ -82,6 +82,19 @@ public final class ClusterBuckets {
     }
 
     /**
+     * Returns the present number of replicas of the rooms' bucket.
+     *
+     * @throws StoreUnavailableException when it is missing, or the servers do not answer within 10 s
+     */
+    public int replicas() {
+        BucketResponse response = ask(() -> admin.look(Bucket.ROOMS));
+        if (response instanceof BucketResponse.Found found) {
+            return found.status().replicas();
+        }
+        throw failure("bucket " + Bucket.ROOMS.bucketName() + " cannot be looked up", response);
+    }
+
+    /**
      * Creates the given buckets.
      *
      * @throws StoreUnusableException when there are fewer servers than replicas

@@ -4,6 +4,7 @@ import io.nats.client.Connection;
 import io.unibus.bootstrap.ClusterBuckets;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
+import io.unibus.node.history.HistoryImport;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.store.kv.ConnectionSource;
@@ -41,12 +42,17 @@ public final class SnapshotStores {
         return SqliteSnapshotSource.open(database, PATIENCE);
     }
 
-    /** Imports a snapshot into a database, which is created if it does not exist. */
-    public static Comparison importInto(Path database, SnapshotSource source, ProgressListener progress) {
+    /**
+     * Imports a snapshot into a database, which is created if it does not exist.
+     *
+     * @param first runs before records are written, unless there is a conflict
+     */
+    public static Comparison importInto(
+            Path database, SnapshotSource source, ProgressListener progress, Runnable first) {
         NodeStore.requireOfRunningNode(database);
         useLibraryBeside(database);
         try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, PATIENCE)) {
-            return target.importFrom(source, progress);
+            return target.importFrom(source, progress, first);
         }
     }
 
@@ -74,13 +80,25 @@ public final class SnapshotStores {
     /**
      * Imports a snapshot into a cluster's buckets.
      *
+     * @param first runs before records are written, unless there is a conflict
      * @throws FatalException when any bucket is missing
      */
-    public static Comparison importInto(Connection connection, SnapshotSource source, ProgressListener progress) {
+    public static Comparison importInto(
+            Connection connection, SnapshotSource source, ProgressListener progress, Runnable first) {
         requireBuckets(connection).requireWritable();
         try (KvSnapshotTarget buckets = ofCluster(connection)) {
-            return buckets.importFrom(source, progress);
+            return buckets.importFrom(source, progress, first);
         }
+    }
+
+    /**
+     * Returns a cluster as the target of histories, which get as many replicas as its buckets have.
+     *
+     * @param control a connection to the account of the buckets
+     */
+    public static HistoryImport.Target historyTarget(
+            Connection control, HistoryAccount histories, boolean isUnfinishedMigration) {
+        return new HistoryImport.Target(histories, ClusterBuckets.over(control).replicas(), isUnfinishedMigration);
     }
 
     /**
@@ -125,7 +143,7 @@ public final class SnapshotStores {
         }
     }
 
-    private static boolean isOwnDirectory(Path path) {
+    static boolean isOwnDirectory(Path path) {
         try {
             return Files.isDirectory(path) && SecretFile.ownerOf(path) == HostUser.id();
         } catch (IOException e) {

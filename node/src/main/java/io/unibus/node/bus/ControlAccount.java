@@ -26,7 +26,7 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to the account of the replicated store for commands on the node's host. Does not reconnect. Closed by
+ * A connection to the account of the replicated store, or of the histories, for commands on the node's host. Does not reconnect. Closed by
  * whoever created it.
  */
 public final class ControlAccount implements AutoCloseable {
@@ -41,9 +41,15 @@ public final class ControlAccount implements AutoCloseable {
     private static final String TLS_ONLY = "SSL required by server.";
 
     private final Connection connection;
+    private final String url;
+    private final Path clusterKey;
+    private final Optional<SSLContext> tls;
 
-    private ControlAccount(Connection connection) {
+    private ControlAccount(Connection connection, String url, Path clusterKey, Optional<SSLContext> tls) {
         this.connection = connection;
+        this.url = url;
+        this.clusterKey = clusterKey;
+        this.tls = tls;
     }
 
     /**
@@ -67,7 +73,20 @@ public final class ControlAccount implements AutoCloseable {
      * @throws FatalException when the bus does not answer, does not accept the key, or is not trusted
      */
     public static ControlAccount logInTrusting(String url, Path clusterKey, Optional<SSLContext> tls) {
-        BusKeys user = BusKeys.user(ClusterKey.loadExisting(clusterKey), BusAccounts.CONTROL);
+        return logIn(url, clusterKey, tls, BusAccounts.CONTROL);
+    }
+
+    /**
+     * Logs in to the account of the histories on the same bus, with a connection of its own.
+     *
+     * @throws FatalException when the bus does not answer, or has no such account
+     */
+    public ControlAccount logInToHistories() {
+        return logIn(url, clusterKey, tls, BusAccounts.HISTORY);
+    }
+
+    private static ControlAccount logIn(String url, Path clusterKey, Optional<SSLContext> tls, String accountName) {
+        BusKeys user = BusKeys.user(ClusterKey.loadExisting(clusterKey), accountName);
         LastError error = new LastError();
         Options.Builder options = Options.builder()
                 .server(url)
@@ -83,8 +102,8 @@ public final class ControlAccount implements AutoCloseable {
         tls.ifPresent(options::sslContext);
         try {
             try {
-                ControlAccount account = new ControlAccount(Nats.connect(options.build()));
-                account.requireRights(url, clusterKey, error);
+                ControlAccount account = new ControlAccount(Nats.connect(options.build()), url, clusterKey, tls);
+                account.requireRights(error);
                 return account;
             } catch (AuthenticationException e) {
                 throw refused(url, clusterKey, e);
@@ -98,7 +117,7 @@ public final class ControlAccount implements AutoCloseable {
     }
 
     /** Requires that this is no login of a peer: with bus-auth {@code off}, the bus takes a key that it does not know for one. */
-    private void requireRights(String url, Path clusterKey, LastError error) throws InterruptedException {
+    private void requireRights(LastError error) throws InterruptedException {
         @Nullable Message answer = connection.request("$SYS.REQ.USER.INFO", new byte[0], DENIAL_LIMIT);
         if (answer == null && error.denied) {
             close();

@@ -26,6 +26,7 @@ import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.login.AuthCalloutResponder;
 import io.unibus.node.bus.login.AuthRequest;
 import io.unibus.node.bus.login.CalloutJwtIssuer;
+import io.unibus.node.bus.login.LoginGate;
 import io.unibus.node.bus.login.LoginPolicy;
 import io.unibus.node.bus.login.OpenLoginPolicy;
 import io.unibus.node.bus.system.ControlConnection;
@@ -56,6 +57,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import javax.inject.Inject;
@@ -75,6 +77,9 @@ public final class NodeBus implements AutoCloseable {
 
     /** The account that owns the replicated store. */
     public static final String CONTROL = BusAccounts.CONTROL;
+
+    /** The account that owns the histories of rooms. */
+    public static final String HISTORY = BusAccounts.HISTORY;
 
     /** Limits the subscriptions of one connection: each takes memory of every server of the cluster. */
     private static final int MOST_SUBSCRIPTIONS = 10_000;
@@ -101,6 +106,10 @@ public final class NodeBus implements AutoCloseable {
     private final ClusterTroubles troubles;
     /** Present for a single node. */
     private final Optional<FullStoreRecovery> fullStore;
+
+    private final LoginGate gate;
+    /** Present for a node with a database. */
+    private final Optional<MigrationFence> fence;
 
     private volatile @Nullable Running running;
     private @Nullable RouteMeeting meeting;
@@ -138,6 +147,14 @@ public final class NodeBus implements AutoCloseable {
                         denials,
                         nanoTime))
                 : Optional.empty();
+        this.gate = new LoginGate(loginPolicy());
+        this.fence = config.store() == StoreKind.KV
+                ? Optional.empty()
+                : Optional.of(new MigrationFence(
+                        config.dataDir().resolve("unibus.db"),
+                        gate,
+                        servers,
+                        () -> serverId().filter(id -> isLoggedInToSystem())));
         this.troubles = new ClusterTroubles(nanoTime);
         this.fullStore = config.store() == StoreKind.KV
                 ? Optional.empty()
@@ -235,11 +252,15 @@ public final class NodeBus implements AutoCloseable {
                     .logListener(this::childSaid)
                     .build();
             AuthCalloutResponder responder = new AuthCalloutResponder(
-                    new CalloutJwtIssuer(issuer, clock), BusAccounts.PEERS, AuthRequest.PEER, loginPolicy());
+                    new CalloutJwtIssuer(issuer, clock), BusAccounts.PEERS, AuthRequest.PEER, gate);
+            Consumer<Connection> services = connection -> {
+                responder.serve(connection);
+                fence.ifPresent(migration -> migration.serve(connection));
+            };
             Running begun = new Running(
                     server,
                     binary.version(),
-                    new ControlConnection(() -> urlOf(server), tls.ownTrust(), control, responder::serve, () -> {}),
+                    new ControlConnection(() -> urlOf(server), tls.ownTrust(), control, services, () -> {}),
                     new ControlConnection(() -> urlOf(server), tls.ownTrust(), history, connection -> {}, () -> {}),
                     new ControlConnection(
                             () -> urlOf(server), tls.ownTrust(), sys, this::followConnections, this::catchUp),
@@ -249,6 +270,7 @@ public final class NodeBus implements AutoCloseable {
             server.start(START_LIMIT);
             begun.control().open(OWN_LOGIN_LIMIT);
             begun.history().open(OWN_LOGIN_LIMIT);
+            fence.ifPresent(MigrationFence::start);
             if (usesSystemAccount()) {
                 begun.system().open(OWN_LOGIN_LIMIT);
             }
@@ -663,6 +685,7 @@ public final class NodeBus implements AutoCloseable {
             }
             enforced.ifPresent(EnforcedAccess::close);
             hints.close();
+            fence.ifPresent(MigrationFence::close);
             fullStore.ifPresent(FullStoreRecovery::close);
             if (now != null) {
                 close(now);

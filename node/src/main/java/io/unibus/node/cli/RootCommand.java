@@ -192,6 +192,7 @@ final class RootCommand extends BaseCommand {
                 || e instanceof RoomRolledBackException
                 || e instanceof StoreUnusableException
                 || e instanceof StoreMigratedException
+                || (e instanceof ProblemException moved && moved.hasCode("store-migrated"))
                 || e instanceof SnapshotException) {
             return ExitCode.CONFIGURATION;
         }

@@ -657,6 +657,7 @@ class HttpServerIT {
         HttpResponse<String> response = get("/users");
         assertProblem(response, 503, "store-migrated");
         assertThat(response.body()).contains("--store kv").doesNotContain("/var/lib");
+        assertThat(response.headers().firstValue("Retry-After")).isEmpty();
         HttpResponse<String> ready = get("/readyz");
         assertThat(ready.statusCode()).isEqualTo(503);
         assertThat(ready.body()).contains("was migrated to a cluster").doesNotContain("/var/lib");

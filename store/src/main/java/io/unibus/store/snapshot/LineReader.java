@@ -39,6 +39,11 @@ final class LineReader {
      * @throws SnapshotException when the file ends within a line, or the line is too long
      */
     Optional<byte[]> next() throws IOException {
+        return next(MAX_BYTES);
+    }
+
+    /** Returns the next line as {@link #next()} does, with another maximum length. */
+    Optional<byte[]> next(int maxBytes) throws IOException {
         number++;
         line.reset();
         while (begin < end || fill()) {
@@ -46,8 +51,8 @@ final class LineReader {
             while (feed < end && buffer[feed] != '\n') {
                 feed++;
             }
-            if (line.size() + feed - begin > MAX_BYTES) {
-                throw new SnapshotException("the line is longer than " + MAX_BYTES + " bytes, so it is not a record");
+            if (line.size() + feed - begin > maxBytes) {
+                throw new SnapshotException("the line is longer than " + maxBytes + " bytes, so it is not a record");
             }
             line.write(buffer, begin, feed - begin);
             begin = Math.min(feed + 1, end);

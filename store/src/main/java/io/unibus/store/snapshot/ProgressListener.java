@@ -12,7 +12,10 @@ public interface ProgressListener {
         READ_TARGET("reading the target"),
         COMPARE("comparing"),
         WRITE("writing"),
-        VERIFY("verifying");
+        VERIFY("verifying"),
+        CHECK_HISTORIES("checking histories"),
+        WRITE_HISTORIES("writing histories"),
+        VERIFY_HISTORIES("verifying histories");
 
         private final String description;
 

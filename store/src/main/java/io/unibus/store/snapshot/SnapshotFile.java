@@ -1,5 +1,7 @@
 package io.unibus.store.snapshot;
 
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -14,6 +16,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -26,8 +31,10 @@ public final class SnapshotFile implements SnapshotSource {
     private final Path path;
     private final Coding coding;
     private final SnapshotManifest manifest;
+    private final HistoryLineReader.Contents contents;
 
-    private SnapshotFile(Path path, Coding coding, SnapshotManifest manifest) {
+    private SnapshotFile(Path path, Coding coding, SnapshotManifest manifest, HistoryLineReader.Contents contents) {
+        this.contents = contents;
         this.path = path;
         this.coding = coding;
         this.manifest = manifest;
@@ -59,22 +66,41 @@ public final class SnapshotFile implements SnapshotSource {
         InputStream decode(InputStream file) throws IOException;
     }
 
+    /** Writes all records of {@code source}, and no histories, to a new file. */
+    public static SnapshotManifest write(Path path, Coding coding, SnapshotSource source, ProgressListener progress) {
+        return write(path, coding, source, HistorySource.NONE, progress).records();
+    }
+
+    /** Writes a snapshot to a stream, which is flushed and stays open. */
+    public static SnapshotSummary write(
+            OutputStream out, Coding coding, SnapshotSource source, HistorySource histories, ProgressListener progress)
+            throws IOException {
+        OutputStream bytes = new BufferedOutputStream(new Uncloseable(out), BUFFER);
+        SnapshotSummary summary;
+        try (OutputStream lines = coding.encode(bytes)) {
+            summary = new SnapshotWriter(lines).write(source, histories, progress);
+        }
+        bytes.flush();
+        return summary;
+    }
+
     /**
-     * Writes all records of {@code source} to a new file. The file appears under its name only when it is complete and
+     * Writes a snapshot to a new file. The file appears under its name only when it is complete and
      * synced to disk.
      *
      * @throws SnapshotException when the file already exists or cannot be written
      */
-    public static SnapshotManifest write(Path path, Coding coding, SnapshotSource source, ProgressListener progress) {
+    public static SnapshotSummary write(
+            Path path, Coding coding, SnapshotSource source, HistorySource histories, ProgressListener progress) {
         Path target = path.toAbsolutePath();
         requireAbsent(target);
         Path unfinished = target.resolveSibling(
                 target.getFileName() + "." + ProcessHandle.current().pid() + ".tmp");
         try {
             try {
-                SnapshotManifest manifest = writeNew(unfinished, coding, source, progress);
+                SnapshotSummary summary = writeNew(unfinished, coding, source, histories, progress);
                 publish(unfinished, target);
-                return manifest;
+                return summary;
             } finally {
                 Files.deleteIfExists(unfinished);
             }
@@ -111,15 +137,30 @@ public final class SnapshotFile implements SnapshotSource {
     public static SnapshotFile open(Path path, Coding coding, ProgressListener progress) {
         try (SnapshotReader reader = reader(path, coding, SnapshotSection.USERS)) {
             long done = 0;
-            while (reader.next().isPresent()) {
+            Map<RoomId, HistoryPolicy> policies = new HashMap<>();
+            for (var record = reader.next(); record.isPresent(); record = reader.next()) {
+                if (record.get() instanceof SnapshotRecord.OfRoom room) {
+                    SnapshotHistory.addPolicy(room, policies);
+                }
                 progress.at(ProgressListener.Step.CHECK_SOURCE, ++done, 0);
             }
-            return new SnapshotFile(path, coding, reader.manifest());
+            HistoryLineReader.Contents histories = reader.hasHistories()
+                    ? new HistoryLineReader(reader).verify(policies, progress)
+                    : HistoryLineReader.Contents.NONE;
+            return new SnapshotFile(path, coding, reader.manifest(), histories);
         }
     }
 
     public SnapshotManifest manifest() {
         return manifest;
+    }
+
+    public SnapshotSummary summary() {
+        return new SnapshotSummary(manifest, contents.manifest());
+    }
+
+    public HistorySource histories() {
+        return contents.histories().isEmpty() ? HistorySource.NONE : new Histories();
     }
 
     @Override
@@ -152,21 +193,17 @@ public final class SnapshotFile implements SnapshotSource {
         }
     }
 
-    private static SnapshotManifest writeNew(Path file, Coding coding, SnapshotSource source, ProgressListener progress)
+    private static SnapshotSummary writeNew(
+            Path file, Coding coding, SnapshotSource source, HistorySource histories, ProgressListener progress)
             throws IOException {
         Files.deleteIfExists(file); // left by a killed process with the same pid
         try (FileChannel channel = FileChannel.open(
                 file,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-            SnapshotManifest manifest;
-            OutputStream bytes = new BufferedOutputStream(new Uncloseable(Channels.newOutputStream(channel)), BUFFER);
-            try (OutputStream lines = coding.encode(bytes)) {
-                manifest = new SnapshotWriter(lines).write(source, progress, ProgressListener.Step.WRITE);
-            }
-            bytes.flush();
+            SnapshotSummary summary = write(Channels.newOutputStream(channel), coding, source, histories, progress);
             channel.force(true);
-            return manifest;
+            return summary;
         }
     }
 
@@ -186,6 +223,33 @@ public final class SnapshotFile implements SnapshotSource {
             return "this user has no permission; run the command as the user who has it";
         }
         return e.getClass().getSimpleName().replace("Exception", "") + ": " + e.getMessage();
+    }
+
+    /** The histories in the file, which each pass reads anew. */
+    private final class Histories implements HistorySource {
+        @Override
+        public List<SnapshotHistory> histories() {
+            return contents.histories();
+        }
+
+        @Override
+        public long count() {
+            return contents.manifest().messages();
+        }
+
+        @Override
+        public Reader open() {
+            SnapshotReader records = reader(path, coding, SnapshotSection.DELETED_ROOMS);
+            try {
+                while (records.next().isPresent()) {
+                    // The histories follow the last record.
+                }
+                return new HistoryLineReader(records);
+            } catch (RuntimeException e) {
+                records.close();
+                throw e;
+            }
+        }
     }
 
     /** Keeps the file open when the coding closes its stream, so that the file can still be synced. */

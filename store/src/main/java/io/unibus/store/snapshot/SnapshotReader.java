@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and verifies a snapshot: the version, the form and the order of the records, and at the end the counts and
+ * Reads and verifies the records of a snapshot: the version, the form and the order of the records, and at the end the counts and
  * digests of the manifest. The records may be trusted only once the end was reached. Every failure is a {@link
  * SnapshotException} that names the file and the line. Not thread-safe; closes its stream.
  */
@@ -38,11 +38,23 @@ final class SnapshotReader implements SnapshotCursor {
 
     @Override
     public Optional<SnapshotRecord> next() {
-        try {
+        return locating(() -> {
             if (version == 0) {
                 version = readVersion();
             }
             return manifest == null ? nextRecord() : Optional.empty();
+        });
+    }
+
+    /** A step that reads the file. */
+    interface Reading<T> {
+        T run() throws IOException;
+    }
+
+    /** Runs a step, and adds the file and the line to its failure. */
+    <T> T locating(Reading<T> step) {
+        try {
+            return step.run();
         } catch (SnapshotException | MalformedException e) {
             throw new SnapshotException(name + ", line " + lines.number() + ": " + e.getMessage(), e);
         } catch (IOException e) {
@@ -58,6 +70,25 @@ final class SnapshotReader implements SnapshotCursor {
             throw new IllegalStateException("the end was not reached");
         }
         return read;
+    }
+
+    /** Returns whether histories follow the records. Call it only after their end was reached. */
+    boolean hasHistories() {
+        return version > SnapshotWriter.VERSION_WITHOUT_HISTORIES;
+    }
+
+    /** Returns the next line after the manifest of the records. */
+    byte[] nextHistoryLine() throws IOException {
+        return lines.next(HistoryLine.MAX_BYTES)
+                .orElseThrow(
+                        () -> new SnapshotException(
+                                "the file ends without the manifest of its histories: it is truncated, take the snapshot again"));
+    }
+
+    void requireEnd() throws IOException {
+        if (lines.next().isPresent()) {
+            throw new SnapshotException("there is more after the manifest");
+        }
     }
 
     private long readVersion() throws IOException {
@@ -123,8 +154,8 @@ final class SnapshotReader implements SnapshotCursor {
         for (SnapshotSection each : SnapshotSection.values()) {
             requireEqual(each, claimed.part(each), read.part(each));
         }
-        if (lines.next().isPresent()) {
-            throw new SnapshotException("there is more after the manifest");
+        if (!hasHistories()) {
+            requireEnd();
         }
         manifest = read;
     }

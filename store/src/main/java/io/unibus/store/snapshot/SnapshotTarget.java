@@ -9,5 +9,14 @@ public interface SnapshotTarget {
      *
      * @return the comparison of both sides before the import. Without conflicts, the missing records have been written
      */
-    Comparison importFrom(SnapshotSource source, ProgressListener progress);
+    default Comparison importFrom(SnapshotSource source, ProgressListener progress) {
+        return importFrom(source, progress, () -> {});
+    }
+
+    /**
+     * Imports as above, after a step that must be done before the store's users can see the records.
+     *
+     * @param first runs if there is no conflict, even if no record is missing. If it throws, no record is written
+     */
+    Comparison importFrom(SnapshotSource source, ProgressListener progress, Runnable first);
 }

@@ -37,18 +37,22 @@ public final class SqliteSnapshotTarget implements SnapshotTarget, AutoCloseable
      * missing.
      */
     @Override
-    public Comparison importFrom(SnapshotSource source, ProgressListener progress) {
+    public Comparison importFrom(SnapshotSource source, ProgressListener progress, Runnable first) {
         return writer.write(session -> {
             // The state before this transaction. It stays current, because this transaction blocks other writers.
             try (SqliteSnapshotSource before = SqliteSnapshotSource.of(database, errors)) {
                 if (before.count() == 0 && source.count() > 0) {
+                    first.run();
                     return importIntoEmpty(session, source, before, progress);
                 }
                 Comparison comparison = Comparison.between(source, before, progress);
-                if (comparison.isConflict() || comparison.isEqual()) {
+                if (comparison.isConflict()) {
                     return comparison;
                 }
-                return write(session, source, before, comparison.missing(), progress);
+                first.run();
+                return comparison.isEqual()
+                        ? comparison
+                        : write(session, source, before, comparison.missing(), progress);
             }
         });
     }

@@ -168,11 +168,15 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
      * @throws io.unibus.store.errors.StoreException when the servers did not accept all writes; a later import continues
      */
     @Override
-    public Comparison importFrom(SnapshotSource source, ProgressListener progress) {
+    public Comparison importFrom(SnapshotSource source, ProgressListener progress, Runnable first) {
         progress.at(ProgressListener.Step.READ_TARGET, 0, 0);
         try (KvSnapshotSource before = snapshot()) {
             Comparison comparison = Comparison.between(source, before, progress);
-            if (!comparison.isConflict() && !comparison.isEqual()) {
+            if (comparison.isConflict()) {
+                return comparison;
+            }
+            first.run();
+            if (!comparison.isEqual()) {
                 new KvImport(writer, reader, before, ProvenanceIds.ANY, chunk, progress).run(source);
                 requireEqual(source, progress);
             }

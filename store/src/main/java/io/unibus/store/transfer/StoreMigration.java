@@ -38,6 +38,7 @@ public final class StoreMigration {
     private final Duration timeout;
     private final ProgressListener progress;
     private boolean replacesUsers;
+    private MessageMigration messages = MessageMigration.NONE;
 
     /**
      * Creates a migration. Call {@link #run} or {@link #runOnline} to begin.
@@ -60,6 +61,12 @@ public final class StoreMigration {
      */
     public StoreMigration replacingUsers() {
         replacesUsers = true;
+        return this;
+    }
+
+    /** Has the migration also stop the peers of the source, and move their messages. */
+    public StoreMigration with(MessageMigration messageMigration) {
+        messages = messageMigration;
         return this;
     }
 
@@ -104,6 +111,9 @@ public final class StoreMigration {
             SnapshotManifest manifest = verify(source);
             try (KvSnapshotSource found = read(target::snapshot)) {
                 Comparison comparison = run.compare(source, found);
+                if (!comparison.isConflict() && !run.wasCompleted(manifest)) {
+                    messages.check(source);
+                }
                 return run.report(manifest, comparison);
             }
         }
@@ -186,6 +196,7 @@ public final class StoreMigration {
                 try (KvSnapshotSource found = read(target::snapshot)) {
                     Comparison comparison = compare(source, found);
                     if (!comparison.isConflict()) {
+                        messages.copy(source);
                         write(source, found, comparison);
                         return Optional.empty();
                     }
@@ -208,9 +219,14 @@ public final class StoreMigration {
 
         private Report finish(SqliteSnapshotSource source, boolean backup) {
             SnapshotManifest manifest = verify(source);
+            boolean movesMessages = !wasCompleted(manifest);
             Comparison after;
             try (KvSnapshotSource found = read(target::snapshot)) {
                 after = compare(source, found);
+                if (!after.isConflict() && movesMessages) {
+                    messages.stopPeers();
+                    messages.copy(source);
+                }
                 if (!after.isConflict() && !after.isEqual()) {
                     copy = backup ? Optional.of(backUp()) : copy;
                     write(source, found, after);
@@ -223,9 +239,19 @@ public final class StoreMigration {
                 }
             }
             if (after.isEqual()) {
+                if (movesMessages) {
+                    messages.confirm(source);
+                }
                 complete(manifest);
             }
             return report(manifest, after);
+        }
+
+        /** Returns whether an earlier run has completed this migration. */
+        boolean wasCompleted(SnapshotManifest manifest) {
+            return MigrationMarker.read(database).isPresent()
+                    && earlier.filter(marker -> marker.source().equals(manifest.digest()))
+                            .isPresent();
         }
 
         /** Compares both sides completely. */

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 /** {@code unibus migrate-to-kv}: moves the records of a single node into a running cluster. */
 @Command(
         name = "migrate-to-kv",
-        description = "Copy all records of a single node from its SQLite file to the replicated store of a running"
+        description = "Copy all records and histories of a single node to the replicated store of a running"
                 + " cluster. The command makes a backup, copies the records, compares both sides, and then"
                 + " marks the migration as complete. You can run it again at any time; after a complete"
                 + " migration it changes nothing.",
@@ -80,7 +80,7 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
 
     @Option(
             names = "--online",
-            description = "Migrate while the node runs. Its writes are blocked during the last step only, and"
+            description = "Migrate while the node runs. Its writes and peers are blocked during the last step only, and"
                     + " refused once the migration is complete. The command prints how long they were"
                     + " blocked.")
     private boolean online;
@@ -92,6 +92,9 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
                             + " both sides, except users that the cluster has revoked. Rooms that were deleted in"
                             + " the cluster are forgotten.")
     private boolean replaceUsers;
+
+    @Mixin
+    private final HistoryOption histories = new HistoryOption();
 
     @Option(names = "--check", description = "Change nothing; print what would happen.")
     private boolean check;
@@ -117,7 +120,7 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
         SnapshotStores.ofDatabase(path).close(); // reports problems of the source first
         requireOwner(path);
         Path key = Optional.ofNullable(clusterKey).orElseGet(() -> path.resolveSibling("cluster.key"));
-        DirectoryLock lock = check || online ? DirectoryLock.NONE : DirectoryLock.acquire(path);
+        DirectoryLock lock = check ? DirectoryLock.NONE : DirectoryLock.acquire(path, online);
         try (ControlAccount account = ControlAccount.logIn(natsUrl, key, ca.file())) {
             ClusterBuckets buckets = ClusterBuckets.over(account.connection());
             ClusterBuckets.Inventory inventory = buckets.inventory();
@@ -127,10 +130,12 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
                 return printMissingBuckets(path, missing);
             }
             buckets.create(missing, replicas);
-            try (KvSnapshotTarget target = SnapshotStores.ofCluster(account.connection())) {
-                StoreMigration migration =
-                        new StoreMigration(path, target, Clock.systemUTC(), SnapshotStores.PATIENCE, progress);
-                return migrate(replaceUsers ? migration.replacingUsers() : migration);
+            try (KvSnapshotTarget target = SnapshotStores.ofCluster(account.connection());
+                    BusMigration bus = BusMigration.open(path, account, histories, progress)) {
+                StoreMigration migration = new StoreMigration(
+                                path, target, Clock.systemUTC(), SnapshotStores.PATIENCE, progress)
+                        .with(bus);
+                return migrate(replaceUsers ? migration.replacingUsers() : migration, bus);
             }
         } finally {
             lock.close();
@@ -175,10 +180,16 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
         return ExitCode.OK.code();
     }
 
-    private int migrate(StoreMigration migration) {
+    private int migrate(StoreMigration migration, BusMigration bus) {
         StoreMigration.Report report =
                 check ? migration.check() : online ? migration.runOnline() : migration.run(!noBackup);
-        print(report);
+        print(report, bus.report());
+        if (report.completed() && bus.leavesPeersConnected()) {
+            spec.commandLine()
+                    .getErr()
+                    .println(
+                            "unibus: the old node is older than 0.2.0, and its bus still takes messages. To do: stop it");
+        }
         if (report.before().isConflict() || !(check || report.isEqual())) {
             TargetConflicts.print(spec.commandLine().getErr(), report.after());
             spec.commandLine().getErr().println("unibus: " + explanation(report));
@@ -207,7 +218,7 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
                 + " `unibus room delete`, and give --replace-users";
     }
 
-    private void print(StoreMigration.Report report) {
+    private void print(StoreMigration.Report report, MessageReport messages) {
         String result = result(report);
         json.print(
                 out(),
@@ -225,10 +236,12 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
                     report.backup().ifPresent(backup -> fields.field("backup", backup.toString()));
                     fields.field("read_only_ms", report.readOnly().toMillis());
                     fields.object("sections", report.source()::writeFields);
+                    messages.writeField(fields);
                 },
                 () -> {
                     SnapshotCommand.table(report.source()).print(out());
                     report.backup().ifPresent(backup -> out().println("backup: " + backup));
+                    messages.print(out());
                     out().println(result);
                 });
     }
@@ -268,9 +281,11 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
         /** Holds no lock, for work that a running node does not mind. */
         static final DirectoryLock NONE = new DirectoryLock(Optional.empty());
 
-        static DirectoryLock acquire(Path database) {
+        /** @param online whether a node may be running, which then has the lock */
+        static DirectoryLock acquire(Path database, boolean online) {
             Path path = Optional.ofNullable(database.getParent()).orElseGet(() -> Path.of("."));
-            if (!path.resolve("lock").toFile().exists()) {
+            if (!path.resolve("lock").toFile().exists()
+                    || (online && DataDirectory.findRunning(path).isPresent())) {
                 return NONE;
             }
             DataDirectory.findRunning(path).ifPresent(node -> {

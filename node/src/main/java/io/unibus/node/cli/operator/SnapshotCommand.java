@@ -3,6 +3,8 @@ package io.unibus.node.cli.operator;
 import io.unibus.client.Identity;
 import io.unibus.client.SealedStream;
 import io.unibus.client.SealingException;
+import io.unibus.node.HistoryAccount;
+import io.unibus.node.HistorySnapshot;
 import io.unibus.node.RescuedBuckets;
 import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.options.BaseCommand;
@@ -10,12 +12,15 @@ import io.unibus.node.cli.options.JsonOption;
 import io.unibus.node.cli.options.StoreChoice;
 import io.unibus.node.cli.terminal.InterruptibleWork;
 import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.node.history.HistoryImport;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.StoredFormat;
 import io.unibus.store.snapshot.Comparison;
+import io.unibus.store.snapshot.HistoryManifest;
+import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.Integrity;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotException;
@@ -28,18 +33,22 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code unibus snapshot}: writes all users and rooms of a store to a file, and reads them back. */
+/** {@code unibus snapshot}: writes all users, rooms and histories of a store to a file, and reads them back. */
 @Command(
         name = "snapshot",
-        description = "Export all users, rooms, members and sealed keys of a store to a file, check such a file, and"
-                + " import it into another store, of any kind.",
+        description =
+                "Export all users, rooms, members, sealed keys and histories of a store to a file, check such a file, and"
+                        + " import it into another store, of any kind.",
         subcommands = {
             SnapshotCommand.Export.class,
             SnapshotCommand.Import.class,
@@ -82,6 +91,9 @@ public final class SnapshotCommand extends BaseCommand {
         private @Nullable Endpoint recipient;
 
         @Mixin
+        private final HistoryOption histories = new HistoryOption();
+
+        @Mixin
         private final JsonOption json = new JsonOption();
 
         @Override
@@ -93,16 +105,20 @@ public final class SnapshotCommand extends BaseCommand {
         private int export(ProgressListener progress) {
             Endpoint to = recipient;
             SnapshotFile.Coding coding = to == null ? SnapshotFile.Coding.PLAIN : encryptedFor(to);
-            SnapshotManifest manifest = store.read(source -> SnapshotFile.write(file, coding, source, progress));
-            print(this, json, manifest, "snapshot written to " + file);
+            SnapshotOutput output = new SnapshotOutput(file, coding, histories, progress);
+            try (HistorySnapshot messages = HistorySnapshot.take(store::openHistories)) {
+                SnapshotOutput.Written written = store.read(records -> output.write(records, messages));
+                print(this, json, written.manifest(), written.messages(), "snapshot written to " + file);
+            }
             return ExitCode.OK.code();
         }
     }
 
     @Command(
             name = "import",
-            description = "Write the records in FILE to a store that is empty, or has only equal records, which are not"
-                    + " changed. If any record of the store differs or is not in FILE, nothing is written.",
+            description =
+                    "Write the records and messages in FILE to a store that is empty, or has only equal records, which are not"
+                            + " changed. If any record of the store differs or is not in FILE, nothing is written.",
             footer = {
                 "",
                 "Examples:",
@@ -117,7 +133,12 @@ public final class SnapshotCommand extends BaseCommand {
         private final StoreChoice store = new StoreChoice();
 
         @Mixin
+        private final HistoryOption histories = new HistoryOption();
+
+        @Mixin
         private final JsonOption json = new JsonOption();
+
+        private MessageReport messages = MessageReport.NONE;
 
         @Override
         public Integer call() {
@@ -140,20 +161,26 @@ public final class SnapshotCommand extends BaseCommand {
                         this,
                         json,
                         snapshot.manifest(),
+                        messages,
                         comparison.missing() + " records written, " + comparison.equal() + " were there already");
                 return ExitCode.OK.code();
             }
         }
 
         private Comparison importFrom(SnapshotFile snapshot, ProgressListener progress) {
-            return store.importFrom(snapshot, progress);
+            HistorySource source = snapshot.histories();
+            int count = source.histories().size();
+            messages = MessageReport.left(count, OptionalLong.of(source.count()));
+            Consumer<HistoryImport.Target> copy = target -> messages = MessageReport.of(
+                    "copied and compared", count, count, new HistoryImport(target, progress).copy(source));
+            return store.importFrom(
+                    snapshot, count == 0 || histories.isLeftOut() ? Optional.empty() : Optional.of(copy), progress);
         }
 
         /** Imports into the store of a data directory while holding its lock: a running node would not see the records. */
         private Comparison importIntoDirectory(SnapshotFile snapshot, ProgressListener progress) {
-            Path database = store.database().toAbsolutePath().normalize();
-            Path directory = database.getParent();
-            if (directory == null || !database.endsWith("unibus.db")) {
+            Path directory = StoreChoice.dataDirOf(store.database()).orElse(null);
+            if (directory == null) {
                 return importFrom(snapshot, progress);
             }
             if (StoreChoice.isConfiguredForCluster(directory)) { // the node would not read a database
@@ -188,7 +215,13 @@ public final class SnapshotCommand extends BaseCommand {
         private int verify(ProgressListener progress) {
             try (SnapshotFile snapshot = source.open(progress)) {
                 Integrity.require(snapshot);
-                print(this, json, snapshot.manifest(), "complete and unchanged");
+                HistoryManifest histories = snapshot.summary().histories();
+                MessageReport messages = MessageReport.of(
+                        "checked",
+                        histories.histories(),
+                        histories.histories(),
+                        new HistoryImport.Counts(histories.messages(), 0, 0));
+                print(this, json, snapshot.manifest(), messages, "complete and unchanged");
                 return ExitCode.OK.code();
             }
         }
@@ -197,7 +230,7 @@ public final class SnapshotCommand extends BaseCommand {
     @Command(
             name = "rescue",
             description =
-                    "Write the cluster's records on the disk of one node to FILE, if too many other nodes are lost"
+                    "Write the cluster's records and messages on the disk of one node to FILE, if too many other nodes are lost"
                             + " for a majority. The node must be stopped; its data directory is not changed.",
             footer = {"", "Example:", "  unibus snapshot rescue rescued.unibus --data-dir /var/lib/unibus"})
     static final class Rescue extends BaseCommand implements Callable<Integer> {
@@ -215,6 +248,9 @@ public final class SnapshotCommand extends BaseCommand {
         private Path dataDir;
 
         @Mixin
+        private final HistoryOption histories = new HistoryOption();
+
+        @Mixin
         private final JsonOption json = new JsonOption();
 
         @Override
@@ -224,10 +260,14 @@ public final class SnapshotCommand extends BaseCommand {
         }
 
         private int rescue(ProgressListener progress) {
-            SnapshotManifest manifest = RescuedBuckets.read(
-                    dataDir.toAbsolutePath().normalize(),
-                    source -> SnapshotFile.write(file, SnapshotFile.Coding.PLAIN, source, progress));
-            print(this, json, manifest, "snapshot written to " + file);
+            Path directory = dataDir.toAbsolutePath().normalize();
+            SnapshotOutput output = new SnapshotOutput(file, SnapshotFile.Coding.PLAIN, histories, progress);
+            SnapshotOutput.Written written = RescuedBuckets.read(directory, records -> {
+                try (HistorySnapshot messages = HistorySnapshot.take(() -> HistoryAccount.ofCopy(directory))) {
+                    return output.write(records, messages);
+                }
+            });
+            print(this, json, written.manifest(), written.messages(), "snapshot written to " + file);
             spec.commandLine()
                     .getErr()
                     .println("unibus: changes that only the other nodes had may be missing, including revocations."
@@ -283,16 +323,19 @@ public final class SnapshotCommand extends BaseCommand {
         }
     }
 
-    static void print(BaseCommand command, JsonOption json, SnapshotManifest manifest, String result) {
+    static void print(
+            BaseCommand command, JsonOption json, SnapshotManifest manifest, MessageReport messages, String result) {
         json.print(
                 command.out(),
                 fields -> {
                     fields.field("digest", manifest.digest());
                     fields.field("result", result);
                     fields.object("sections", manifest::writeFields);
+                    messages.writeField(fields);
                 },
                 () -> {
                     table(manifest).print(command.out());
+                    messages.print(command.out());
                     command.out().println(result + "; digest " + manifest.digest());
                 });
     }

@@ -1,10 +1,12 @@
 package io.unibus.node.cli.options;
 
+import io.unibus.node.HistoryAccount;
 import io.unibus.node.SnapshotStores;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.config.StoreKind;
+import io.unibus.node.history.HistoryImport;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
@@ -15,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -96,27 +99,82 @@ public final class StoreChoice {
         }
     }
 
-    public Comparison importFrom(SnapshotSource source, ProgressListener progress) {
-        Optional<ControlAccount> bus = logIn();
+    /**
+     * Opens the histories that belong to the store for reading. Returns empty if there are none, as for a database outside a
+     * data directory.
+     */
+    public Optional<HistoryAccount> openHistories() {
+        Optional<Path> directory = isCluster() ? Optional.empty() : dataDirOf(database());
+        Optional<ControlAccount> bus = directory.isEmpty()
+                ? logInToCluster()
+                : directory.flatMap(DataDirectory::findRunning).map(StoreChoice::logIn);
         if (bus.isEmpty()) {
-            return SnapshotStores.importInto(database(), source, progress);
+            return directory.flatMap(HistoryAccount::ofCopy);
         }
         try (ControlAccount account = bus.get()) {
-            return SnapshotStores.importInto(account.connection(), source, progress);
+            return Optional.of(HistoryAccount.beside(account));
         }
     }
 
-    /** Logs in to the bus of the cluster. Returns empty if the store is a database. */
+    /** Returns the data directory whose node uses a database, if the file has the name for that. */
+    public static Optional<Path> dataDirOf(Path database) {
+        Path file = database.toAbsolutePath().normalize();
+        return Optional.ofNullable(file.getParent()).filter(directory -> file.endsWith("unibus.db"));
+    }
+
+    /**
+     * Imports records, and before them histories, so that nobody writes to those meanwhile. The caller holds the lock of a
+     * database's data directory.
+     *
+     * @param histories receives the target of histories, unless the records conflict or the store has no place for them
+     */
+    public Comparison importFrom(
+            SnapshotSource source, Optional<Consumer<HistoryImport.Target>> histories, ProgressListener progress) {
+        Optional<ControlAccount> bus = logIn();
+        if (bus.isEmpty()) {
+            return SnapshotStores.importInto(
+                    database(), source, progress, () -> histories.ifPresent(this::withDirectory));
+        }
+        try (ControlAccount account = bus.get()) {
+            return SnapshotStores.importInto(
+                    account.connection(),
+                    source,
+                    progress,
+                    () -> histories.ifPresent(work -> withCluster(account, work)));
+        }
+    }
+
+    private void withDirectory(Consumer<HistoryImport.Target> work) {
+        dataDirOf(database()).ifPresent(directory -> {
+            try (HistoryAccount histories = HistoryAccount.in(directory)) {
+                work.accept(new HistoryImport.Target(histories, 1, false));
+            }
+        });
+    }
+
+    private static void withCluster(ControlAccount account, Consumer<HistoryImport.Target> work) {
+        try (HistoryAccount histories = HistoryAccount.beside(account)) {
+            work.accept(SnapshotStores.historyTarget(account.connection(), histories, false));
+        }
+    }
+
+    /** Tells which store is used, and logs in to the bus if it is a cluster's. */
     private Optional<ControlAccount> logIn() {
-        String url = natsUrl;
-        if (url == null) {
-            Optional<DataDirectory.RunningNode> node = clusterNode();
+        if (natsUrl == null) {
             note.tell(
                     command,
-                    node.isPresent()
+                    isCluster()
                             ? "using the store of the cluster, through the node in " + dataDir.toAbsolutePath()
                             : "using " + database().toAbsolutePath());
-            return node.map(StoreChoice::logIn);
+        }
+        return logInToCluster();
+    }
+
+    /** Logs in to the bus of the cluster. Returns empty if the store is a database. */
+    private Optional<ControlAccount> logInToCluster() {
+        String url = natsUrl;
+        if (url == null) {
+            return clusterNode().map(StoreChoice::logIn);
         }
         if (database != null) {
             throw new FatalException(

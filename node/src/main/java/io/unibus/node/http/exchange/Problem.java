@@ -12,6 +12,9 @@ import java.util.function.Consumer;
  * @param facts writes further members, such as {@code current_epoch}
  */
 public record Problem(int status, String code, String detail, Consumer<JsonWriter> facts) {
+    /** The code of the only 503 that no retry mends. */
+    static final String MIGRATED = "store-migrated";
+
     public static Problem of(int status, String code, String detail) {
         return new Problem(status, code, detail, json -> {});
     }
@@ -22,7 +25,7 @@ public record Problem(int status, String code, String detail, Consumer<JsonWrite
         return switch (status) {
             case 401 -> answer.withHeader("WWW-Authenticate", "Unibus-Endpoint");
             case 429 -> answer.withHeader("Retry-After", "60");
-            case 503 -> answer.withHeader("Retry-After", "1");
+            case 503 -> code.equals(MIGRATED) ? answer : answer.withHeader("Retry-After", "1");
             default -> answer;
         };
     }

@@ -25,7 +25,7 @@ public final class ProblemMapper {
             "The store of this node is not available now; nothing was written; try again.";
 
     private static final String STORE_MIGRATED = "The control plane of this node was migrated to a cluster;"
-            + " nothing was written; use a node of the cluster, which runs with --store kv.";
+            + " nothing was written, and this is permanent; use a node of the cluster, which runs with --store kv.";
 
     private static final String QUORUM_UNCONFIRMED = "No quorum of the cluster confirmed this node's data in time,"
             + " so it cannot decide; nothing was written; try again, or use another node.";
@@ -97,7 +97,7 @@ public final class ProblemMapper {
         }
         if (fault instanceof StoreMigratedException migrated) {
             log.warn("{} was refused: {}", request, migrated.getMessage());
-            return Problem.of(503, "store-migrated", STORE_MIGRATED);
+            return Problem.of(503, Problem.MIGRATED, STORE_MIGRATED);
         }
         if (fault instanceof QuorumUnconfirmedException) { // the store logs the loss and the return of the quorum
             log.debug("{} was denied: {}", request, fault.getMessage());

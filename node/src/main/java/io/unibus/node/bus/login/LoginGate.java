@@ -1,0 +1,93 @@
+package io.unibus.node.bus.login;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lets logins through to another policy, unless the node has stopped serving peers. Thread-safe. */
+public final class LoginGate implements LoginPolicy {
+    /** The ways in which the gate treats logins. */
+    public enum State {
+        OPEN,
+        /** Logins are held until the next state. */
+        PAUSED,
+        /** Logins are refused, which tells clients to give up. */
+        CLOSED
+    }
+
+    /** Limits the held logins. Further ones get no answer, and their clients try again. */
+    private static final int MOST_HELD = 10_000;
+
+    private record Login(AuthRequest request, AuthReply reply) {}
+
+    private final LoginPolicy policy;
+    private final List<Login> held = new ArrayList<>();
+    private State state = State.OPEN;
+
+    public LoginGate(LoginPolicy policy) {
+        this.policy = policy;
+    }
+
+    /** Changes the state. When this returns, no login is being admitted in the earlier one. */
+    public void set(State next) {
+        List<Login> waiting;
+        synchronized (this) {
+            state = next;
+            waiting = List.copyOf(held);
+            held.clear();
+        }
+        waiting.forEach(login -> decide(login.request(), login.reply()));
+    }
+
+    public synchronized State state() {
+        return state;
+    }
+
+    @Override
+    public void decide(AuthRequest request, AuthReply reply) {
+        Login login = new Login(request, reply);
+        if (passes(login)) {
+            policy.decide(request, new GatedReply(login));
+        }
+    }
+
+    @Override
+    public void recordRemote(AuthRequest request) {
+        policy.recordRemote(request);
+    }
+
+    /** Returns whether a login may go on; holds or refuses it otherwise. */
+    private synchronized boolean passes(Login login) {
+        if (state == State.OPEN) {
+            return true;
+        }
+        if (state == State.CLOSED || login.request().mayBeReauthentication()) { // the server blocks on the latter
+            login.reply().refuse("this node is migrated to a cluster");
+        } else if (held.size() < MOST_HELD) {
+            held.add(login);
+        }
+        return false;
+    }
+
+    /** Checks the gate again when the policy has decided, which may be much later. */
+    private final class GatedReply implements AuthReply {
+        private final Login login;
+
+        GatedReply(Login login) {
+            this.login = login;
+        }
+
+        @Override
+        public void allow(BusPermissions permissions) {
+            synchronized (LoginGate.this) {
+                if (passes(login)) {
+                    login.reply().allow(permissions);
+                }
+            }
+        }
+
+        @Override
+        public void refuse(String reason) {
+            login.reply().refuse(reason);
+        }
+    }
+}

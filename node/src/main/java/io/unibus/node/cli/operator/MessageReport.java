@@ -1,0 +1,75 @@
+package io.unibus.node.cli.operator;
+
+import io.unibus.node.history.HistoryImport;
+import io.unibus.protocol.JsonWriter;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The part of a command's result that tells what became of the messages in histories.
+ *
+ * @param verb says what was done with the written messages, such as "copied"
+ * @param histories the number of histories that the counts are of
+ * @param historiesLeft the number of rooms whose history was left out, or not found
+ * @param messagesLeft the number of messages in those; empty if unknown
+ */
+record MessageReport(
+        String verb, long histories, HistoryImport.Counts counts, long historiesLeft, OptionalLong messagesLeft) {
+    static final MessageReport NONE = left(0, OptionalLong.of(0));
+
+    /** Returns the report of a command that has copied no history. */
+    static MessageReport left(long histories, OptionalLong messages) {
+        return new MessageReport("copied", 0, HistoryImport.Counts.ZERO, histories, messages);
+    }
+
+    /**
+     * Returns the report of a command that has copied the histories that it found.
+     *
+     * @param rooms the number of rooms that should have one
+     */
+    static MessageReport of(String verb, long rooms, long histories, HistoryImport.Counts counts) {
+        return new MessageReport(
+                verb,
+                histories,
+                counts,
+                rooms - histories,
+                rooms == histories ? OptionalLong.of(0) : OptionalLong.empty());
+    }
+
+    void writeField(JsonWriter json) {
+        json.object("messages", fields -> {
+            fields.field("histories", histories);
+            fields.field("written", counts.written());
+            fields.field("already_there", counts.alreadyThere());
+            fields.field("expired", counts.expired());
+            fields.field("histories_left", historiesLeft);
+            messagesLeft.ifPresent(left -> fields.field("left", left));
+        });
+    }
+
+    /** Prints one line, unless no room has a history. */
+    void print(PrintWriter out) {
+        List<String> parts = new ArrayList<>();
+        if (histories > 0) {
+            parts.add(counts.written() + " messages of " + histories + " histories " + verb);
+        }
+        if (counts.alreadyThere() > 0) {
+            parts.add(counts.alreadyThere() + " were there already");
+        }
+        if (counts.expired() > 0) {
+            parts.add(counts.expired() + " have expired");
+        }
+        if (historiesLeft > 0) {
+            parts.add(
+                    messagesLeft.isPresent()
+                            ? messagesLeft.getAsLong() + " messages of " + historiesLeft + " histories left out"
+                            : "the messages of " + historiesLeft
+                                    + " histories left out: the source does not show them");
+        }
+        if (!parts.isEmpty()) {
+            out.println(String.join(", ", parts));
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.unibus.node.history;
+
+import io.unibus.node.host.ExitCode;
+import io.unibus.node.host.FatalException;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.SnapshotHistory;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * Copies histories into the streams of a bus, with the positions and times of their messages, and compares both sides
+ * afterwards. Not thread-safe.
+ *
+ * <p>Nothing can be appended to a stream under its old time, so a stream that has only a beginning of its history is
+ * replaced as a whole, as is one that never had a message. A stream with other messages is a conflict, and never changed.
+ */
+public final class HistoryImport {
+    /** The nodes create the missing stream of a room too, every few seconds, and may be first. */
+    private static final int MOST_ATTEMPTS = 3;
+
+    private static final int MOST_NAMED = 20;
+
+    private final TransferStreams streams;
+    private final Target target;
+    private final ProgressListener progress;
+
+    /** The histories that were found equal on both sides, which a later copy need not read again unless they have grown. */
+    private final Map<RoomId, Verified> verified = new HashMap<>();
+
+    /**
+     * The bus that receives histories.
+     *
+     * @param account leads to its account {@code HISTORY}
+     * @param replicas the number of replicas of new streams
+     * @param isUnfinishedMigration whether a stream that ends before its history begins is an earlier copy of it
+     */
+    public record Target(ConnectionSource account, int replicas, boolean isUnfinishedMigration) {}
+
+    /**
+     * The numbers of messages in the histories of a copy.
+     *
+     * @param written those that this import has written, or would write
+     * @param expired those that were too old, or too many, for the limits of their room
+     */
+    public record Counts(long written, long alreadyThere, long expired) {
+        public static final Counts ZERO = new Counts(0, 0, 0);
+
+        Counts plus(Counts other) {
+            return new Counts(written + other.written, alreadyThere + other.alreadyThere, expired + other.expired);
+        }
+    }
+
+    private record Verified(long last, Counts counts) {}
+
+    public HistoryImport(Target target, ProgressListener progress) {
+        this.streams = new TransferStreams(target.account());
+        this.target = target;
+        this.progress = progress;
+    }
+
+    /**
+     * Returns what {@link #copy} would do, and changes nothing.
+     *
+     * @throws FatalException when a stream has other messages than its history
+     */
+    public Counts check(HistorySource source) {
+        plan(source);
+        Counts found = counts(source);
+        return found.plus(new Counts(Math.max(0, source.count() - found.alreadyThere() - found.expired()), 0, 0));
+    }
+
+    /**
+     * Copies the histories that the bus lacks in whole or in part. May be called again when they have grown.
+     *
+     * @throws FatalException when a stream has other messages than its history; nothing is written then
+     * @throws StoreUnavailableException when the servers do not take a history; another copy completes this one
+     */
+    public Counts copy(HistorySource source) {
+        List<SnapshotHistory> lacking = plan(source);
+        for (int attempt = 0; !lacking.isEmpty(); attempt++) {
+            if (attempt == MOST_ATTEMPTS) {
+                throw changedMeanwhile(lacking.get(0).room(), "is created by others again and again");
+            }
+            List<SnapshotHistory> written = write(source, lacking);
+            forEach(source, written, ProgressListener.Step.VERIFY_HISTORIES, this::verify);
+            written.forEach(history -> streams.awaitReplicas(history.room()));
+            lacking = written.size() == lacking.size() ? List.of() : plan(source);
+        }
+        return counts(source);
+    }
+
+    private Counts counts(HistorySource source) {
+        return source.histories().stream()
+                .flatMap(history -> Optional.ofNullable(verified.get(history.room())).stream())
+                .map(Verified::counts)
+                .reduce(Counts.ZERO, Counts::plus);
+    }
+
+    /** Returns the histories that must be written. */
+    private List<SnapshotHistory> plan(HistorySource source) {
+        List<SnapshotHistory> lacking = new ArrayList<>();
+        List<RoomId> conflicts = new ArrayList<>();
+        forEach(source, source.histories(), ProgressListener.Step.CHECK_HISTORIES, (history, messages) -> {
+            switch (judge(history, messages)) {
+                case LACKING -> lacking.add(history);
+                case CONFLICT -> conflicts.add(history.room());
+                case PRESENT -> {}
+            }
+        });
+        if (!conflicts.isEmpty()) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "the target has other messages than the source in " + conflicts.size() + " histories, of the rooms "
+                            + conflicts.stream().limit(MOST_NAMED).toList()
+                            + "; none of them was changed or deleted. To do: use an empty target, or keep its messages"
+                            + " with --no-histories");
+        }
+        return lacking;
+    }
+
+    private enum Verdict {
+        PRESENT,
+        LACKING,
+        CONFLICT
+    }
+
+    private Verdict judge(SnapshotHistory history, HistorySource.Messages messages) {
+        Optional<TransferStreams.State> found = streams.state(history.room());
+        if (found.isEmpty()) {
+            return Verdict.LACKING;
+        }
+        TransferStreams.State stream = found.get();
+        long last = stream.range().last();
+        Verified earlier = verified.get(history.room());
+        if (earlier != null && earlier.last() == last) {
+            return last < history.last() ? Verdict.LACKING : Verdict.PRESENT;
+        }
+        if (last != history.last() && (stream.wasNeverWritten() || (stream.isEmpty() && last < history.last()))) {
+            return Verdict.LACKING;
+        }
+        HistoryComparison comparison = compare(history.room(), messages, last);
+        boolean isUnrelated = last < history.last()
+                ? comparison.equal() == 0 && !target.isUnfinishedMigration()
+                : stream.createdAt() > history.last() + 1;
+        if (isUnrelated || comparison.difference().isPresent()) {
+            return Verdict.CONFLICT;
+        }
+        if (last < history.last()) {
+            return Verdict.LACKING;
+        }
+        verified.put(history.room(), new Verified(last, new Counts(0, comparison.equal(), comparison.expired())));
+        return Verdict.PRESENT;
+    }
+
+    /** Returns the histories that were written, without those whose stream somebody else has created meanwhile. */
+    private List<SnapshotHistory> write(HistorySource source, List<SnapshotHistory> histories) {
+        List<SnapshotHistory> written = new ArrayList<>();
+        forEach(source, histories, ProgressListener.Step.WRITE_HISTORIES, (history, messages) -> {
+            verified.remove(history.room());
+            Optional<TransferStreams.State> stream = streams.state(history.room());
+            if (stream.filter(state -> !state.wasNeverWritten() && state.range().last() >= history.last())
+                    .isPresent()) {
+                return;
+            }
+            stream.ifPresent(earlier -> streams.delete(history.room()));
+            if (streams.restore(history, messages, target.replicas())) {
+                written.add(history);
+            }
+        });
+        return written;
+    }
+
+    private void verify(SnapshotHistory history, HistorySource.Messages messages) {
+        HistoryComparison comparison = compare(history.room(), messages, history.last());
+        if (comparison.difference().isPresent()) {
+            throw changedMeanwhile(
+                    history.room(),
+                    "differs from its source at position "
+                            + comparison.difference().getAsLong());
+        }
+        verified.put(
+                history.room(), new Verified(history.last(), new Counts(comparison.equal(), 0, comparison.expired())));
+    }
+
+    private HistoryComparison compare(RoomId room, HistorySource.Messages messages, long last) {
+        return HistoryComparison.between(
+                messages,
+                streams.messages(room, last),
+                () -> streams.state(room).map(state -> state.range().first()).orElse(0L),
+                last);
+    }
+
+    private static StoreUnavailableException changedMeanwhile(RoomId room, String finding) {
+        return new StoreUnavailableException(
+                "the copy of the history of room " + room + " " + finding
+                        + ". To do: make sure that nobody uses the target yet, and try again",
+                null);
+    }
+
+    /** Passes once over some histories of a source, and reports each message that is read. */
+    private void forEach(
+            HistorySource source,
+            List<SnapshotHistory> histories,
+            ProgressListener.Step step,
+            BiConsumer<SnapshotHistory, HistorySource.Messages> action) {
+        long[] done = {0};
+        try (HistorySource.Reader reader = source.open()) {
+            for (SnapshotHistory history : histories) {
+                HistorySource.Messages messages = reader.messagesOf(history);
+                action.accept(history, () -> {
+                    progress.at(step, done[0], source.count());
+                    var message = messages.next();
+                    done[0] += message.isPresent() ? 1 : 0;
+                    return message;
+                });
+            }
+        }
+    }
+}

@@ -1,0 +1,228 @@
+package io.unibus.node.history;
+
+import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.api.ClusterInfo;
+import io.nats.client.api.Replica;
+import io.nats.client.api.StreamInfo;
+import io.nats.client.api.StreamState;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.SnapshotHistory;
+import io.unibus.store.snapshot.SnapshotMessage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The streams of histories as exports and imports use them: whole, and with the patience of a batch job. Every method throws
+ * {@link StoreUnavailableException} when the servers do not answer or refuse. Not thread-safe.
+ */
+final class TransferStreams {
+    /** Longer than an election, and than the time after which a server gives up a restore whose client has died. */
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final Duration ATTEMPT = Duration.ofSeconds(1);
+    private static final long PAUSE_MILLIS = 50;
+    private static final int STREAM_NOT_FOUND = 10059;
+
+    private final ConnectionSource account;
+    private final JetStreamHistory streams;
+    private final HistoryReader reader;
+
+    TransferStreams(ConnectionSource account) {
+        this.account = account;
+        this.streams = new JetStreamHistory(account, System::nanoTime);
+        this.reader = new HistoryReader(streams, System::nanoTime, PATIENCE);
+    }
+
+    /**
+     * The state of a stream, as its leader reports it.
+     *
+     * @param createdAt the position that its first message had, or will have
+     * @param behind the replicas that are online and lack messages
+     */
+    record State(HistoryRange range, long createdAt, List<Replica> behind) {
+        boolean isEmpty() {
+            return range.first() > range.last();
+        }
+
+        boolean wasNeverWritten() {
+            return range.last() < createdAt;
+        }
+    }
+
+    Set<String> names() {
+        return explaining("the histories cannot be listed", () -> streams.names(PATIENCE));
+    }
+
+    /** Returns the state of a room's stream; empty if there is none. */
+    Optional<State> state(RoomId room) {
+        long deadline = deadline();
+        while (true) {
+            try {
+                StreamInfo info = account.connection()
+                        .jetStreamManagement(JetStreamOptions.builder()
+                                .requestTimeout(ATTEMPT)
+                                .build())
+                        .getStreamInfo(BusSubjects.historyStream(room));
+                ClusterInfo cluster = info.getClusterInfo();
+                if (cluster == null || cluster.getLeader() != null) {
+                    return Optional.of(stateOf(info));
+                }
+                pause(deadline, room, "it has no leader");
+            } catch (JetStreamApiException e) {
+                if (e.getApiErrorCode() == STREAM_NOT_FOUND) {
+                    return Optional.empty();
+                }
+                pause(deadline, room, e.getErrorDescription());
+            } catch (IOException | IllegalStateException e) {
+                pause(deadline, room, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+
+    private static State stateOf(StreamInfo info) {
+        StreamState state = info.getStreamState();
+        long last = state.getLastSequence();
+        return new State(
+                new HistoryRange(state.getMsgCount() == 0 ? last + 1 : state.getFirstSequence(), last),
+                Math.max(1, info.getConfiguration().getFirstSequence()),
+                Optional.ofNullable(info.getClusterInfo()).map(ClusterInfo::getReplicas).orElse(List.of()).stream()
+                        .filter(replica -> !replica.isOffline() && !replica.isCurrent())
+                        .toList());
+    }
+
+    /** Waits until the replicas that are online have all messages of a room, for as long as they make progress. */
+    void awaitReplicas(RoomId room) {
+        long deadline = deadline();
+        long leastLag = Long.MAX_VALUE;
+        while (true) {
+            List<Replica> behind = state(room).map(State::behind).orElse(List.of());
+            if (behind.isEmpty()) {
+                return;
+            }
+            long lag = behind.stream().mapToLong(Replica::getLag).sum();
+            if (lag > 0 && lag < leastLag) {
+                leastLag = lag;
+                deadline = deadline();
+            }
+            pause(deadline, room, "its replica on " + behind.get(0).getName() + " does not catch up");
+        }
+    }
+
+    /** Returns the messages of a room up to a position. They end early if the room is deleted meanwhile. */
+    HistorySource.Messages messages(RoomId room, long last) {
+        return new PagedMessages(room, last);
+    }
+
+    private final class PagedMessages implements HistorySource.Messages {
+        private final RoomId room;
+        private final long last;
+        private final Queue<HistoryRecord> page = new ArrayDeque<>();
+        private long through;
+
+        PagedMessages(RoomId room, long last) {
+            this.room = room;
+            this.last = last;
+        }
+
+        @Override
+        public Optional<SnapshotMessage> next() {
+            while (page.isEmpty() && through < last) {
+                fetch();
+            }
+            return Optional.ofNullable(page.poll())
+                    .filter(record -> record.sequence() <= last)
+                    .map(record -> new SnapshotMessage(record.sequence(), record.time(), record.id(), record.data()));
+        }
+
+        private void fetch() {
+            long deadline = deadline();
+            long before = through;
+            while (true) {
+                HistoryPage read = explaining(
+                        failureOf(room),
+                        () -> reader.read(
+                                room, before, HistoryReader.MOST_RECORDS, record -> RecordVisibility.Verdict.SHOWN));
+                page.addAll(read.records());
+                through = read.through() == before && state(room).isEmpty() ? last : read.through();
+                if (through > before) {
+                    return;
+                }
+                pause(deadline, room, "it ends before position " + last + ", which it had");
+            }
+        }
+    }
+
+    void delete(RoomId room) {
+        explaining(failureOf(room), () -> {
+            streams.delete(BusSubjects.historyStream(room), PATIENCE);
+            return room;
+        });
+    }
+
+    /**
+     * Creates the stream of a history with its messages, with fewer replicas if servers are missing, but at least with a
+     * majority of them.
+     *
+     * @return false if the room has a stream already; one message was read then
+     */
+    boolean restore(SnapshotHistory history, HistorySource.Messages messages, int replicas) {
+        Optional<SnapshotMessage> head = messages.next();
+        long first = head.map(SnapshotMessage::position).orElse(history.last() + 1);
+        for (int count = replicas; count > replicas / 2; count--) {
+            StreamRestore restore = new StreamRestore(
+                    account.connection(),
+                    JetStreamHistory.configuration(history.room(), history.policy(), first, count),
+                    PATIENCE);
+            StreamRestore.Outcome outcome =
+                    explaining(failureOf(history.room()), () -> restore.run(history, head, messages));
+            if (outcome != StreamRestore.Outcome.TOO_FEW_SERVERS) {
+                return outcome == StreamRestore.Outcome.RESTORED;
+            }
+        }
+        throw unavailable(failureOf(history.room()), "too few servers run, or have enough disk space for it");
+    }
+
+    private static long deadline() {
+        return System.nanoTime() + PATIENCE.toNanos();
+    }
+
+    private static void pause(long deadline, RoomId room, String problem) {
+        if (System.nanoTime() - deadline >= 0) {
+            throw unavailable(failureOf(room), problem);
+        }
+        try {
+            Thread.sleep(PAUSE_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable(failureOf(room), "interrupted");
+        }
+    }
+
+    private static <T> T explaining(String failure, Supplier<T> request) {
+        try {
+            return request.get();
+        } catch (HistoryUnavailableException e) {
+            throw unavailable(failure, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String failureOf(RoomId room) {
+        return "the history of room " + room + " cannot be copied";
+    }
+
+    private static StoreUnavailableException unavailable(String failure, String reason) {
+        return new StoreUnavailableException(
+                failure + ": " + reason + ". To do: check that the nodes run and have disk space, and try again", null);
+    }
+}

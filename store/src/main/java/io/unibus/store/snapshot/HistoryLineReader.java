@@ -1,0 +1,157 @@
+package io.unibus.store.snapshot;
+
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.RoomId;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reads the histories of a snapshot from a reader that has passed its records. Every failure is a {@link
+ * SnapshotException} that names the file and the line. Not thread-safe; use it for one pass, which closes the file.
+ */
+final class HistoryLineReader implements HistorySource.Reader {
+    private final SnapshotReader file;
+    private final MessageDigest digest = ManifestBuilder.sha256();
+
+    /** The line that was read last; empty before the first. */
+    private byte[] line = {};
+
+    /** True if that line comes after the messages of the current history. */
+    private boolean isAtEnd;
+
+    HistoryLineReader(SnapshotReader file) {
+        this.file = file;
+    }
+
+    /** The histories of a file that was verified. */
+    record Contents(List<SnapshotHistory> histories, HistoryManifest manifest) {
+        static final Contents NONE = new Contents(List.of(), HistoryManifest.EMPTY);
+    }
+
+    /**
+     * Reads to the end of the file, and verifies the form and the order of the lines, and their manifest.
+     *
+     * @param policies those of the rooms in the file that have a history
+     */
+    Contents verify(Map<RoomId, HistoryPolicy> policies, ProgressListener progress) {
+        return file.locating(() -> {
+            List<SnapshotHistory> histories = new ArrayList<>();
+            long messages = 0;
+            line = file.nextHistoryLine();
+            while (HistoryLine.of(line) == HistoryLine.HISTORY) {
+                SnapshotHistory history = history(policies);
+                requireOrder(histories, history);
+                histories.add(history);
+                long position = 0;
+                for (advance(); HistoryLine.of(line) == HistoryLine.MESSAGE; advance()) {
+                    position = requireOrder(position, message(), history);
+                    progress.at(ProgressListener.Step.CHECK_HISTORIES, ++messages, 0);
+                }
+            }
+            HistoryManifest read = new HistoryManifest(
+                    histories.size(), messages, HexFormat.of().formatHex(digest.digest()));
+            requireManifest(read);
+            file.requireEnd();
+            return new Contents(List.copyOf(histories), read);
+        });
+    }
+
+    @Override
+    public HistorySource.Messages messagesOf(SnapshotHistory history) {
+        return file.locating(() -> {
+            while (line.length == 0 || !isStartOf(history)) {
+                line = file.nextHistoryLine();
+            }
+            isAtEnd = false;
+            return () -> file.locating(this::nextMessage);
+        });
+    }
+
+    private boolean isStartOf(SnapshotHistory history) {
+        return HistoryLine.of(line) == HistoryLine.HISTORY
+                && HistoryLine.HISTORY
+                        .fieldsOf(line)
+                        .requiredString("room_id")
+                        .equals(history.room().value());
+    }
+
+    private Optional<SnapshotMessage> nextMessage() throws IOException {
+        if (!isAtEnd) {
+            line = file.nextHistoryLine();
+            isAtEnd = HistoryLine.of(line) != HistoryLine.MESSAGE;
+        }
+        return isAtEnd ? Optional.empty() : Optional.of(message());
+    }
+
+    private void advance() throws IOException {
+        digest.update(line);
+        digest.update((byte) '\n');
+        line = file.nextHistoryLine();
+    }
+
+    private SnapshotMessage message() {
+        return SnapshotMessage.fromJson(HistoryLine.MESSAGE.fieldsOf(line));
+    }
+
+    private SnapshotHistory history(Map<RoomId, HistoryPolicy> policies) {
+        JsonObject json = HistoryLine.HISTORY.fieldsOf(line);
+        RoomId room = new RoomId(json.requiredString("room_id"));
+        long last = json.requiredLong("last");
+        json.refuseUnknownFields();
+        HistoryPolicy policy = policies.get(room);
+        if (policy == null) {
+            throw changed("the file has no room " + room + " with a history");
+        }
+        if (last < 0) {
+            throw changed("the history of room " + room + " ends at position " + last);
+        }
+        return new SnapshotHistory(room, policy, last);
+    }
+
+    private static void requireOrder(List<SnapshotHistory> before, SnapshotHistory next) {
+        if (!before.isEmpty()) {
+            RoomId previous = before.get(before.size() - 1).room();
+            if (previous.value().compareTo(next.room().value()) >= 0) {
+                throw changed("the history of room " + next.room() + " does not come after that of " + previous);
+            }
+        }
+    }
+
+    private static long requireOrder(long previous, SnapshotMessage next, SnapshotHistory history) {
+        if (next.position() <= previous || next.position() > history.last()) {
+            throw changed("position " + next.position() + " of room " + history.room() + " is not between " + previous
+                    + " and the end of its history, " + history.last());
+        }
+        return next.position();
+    }
+
+    private void requireManifest(HistoryManifest read) {
+        if (HistoryLine.of(line) != HistoryLine.MANIFEST) {
+            throw changed("the message belongs to no history");
+        }
+        HistoryManifest claimed = HistoryManifest.fromJson(HistoryLine.MANIFEST.fieldsOf(line));
+        if (!claimed.equals(read)) {
+            throw changed("the manifest says " + describe(claimed) + ", and the file has " + describe(read));
+        }
+    }
+
+    private static String describe(HistoryManifest manifest) {
+        return manifest.messages() + " messages in " + manifest.histories() + " histories with the digest "
+                + manifest.sha256();
+    }
+
+    private static SnapshotException changed(String finding) {
+        return new SnapshotException(finding + ": the file was changed");
+    }
+
+    @Override
+    public void close() {
+        file.close();
+    }
+}

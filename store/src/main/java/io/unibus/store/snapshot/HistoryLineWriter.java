@@ -1,0 +1,44 @@
+package io.unibus.store.snapshot;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+
+/** Writes the histories of a snapshot and their manifest. Not thread-safe; use it only once. */
+final class HistoryLineWriter {
+    private final OutputStream out;
+    private final MessageDigest digest = ManifestBuilder.sha256();
+
+    HistoryLineWriter(OutputStream out) {
+        this.out = out;
+    }
+
+    HistoryManifest write(HistorySource source, ProgressListener progress) throws IOException {
+        long done = 0;
+        try (HistorySource.Reader reader = source.open()) {
+            for (SnapshotHistory history : source.histories()) {
+                writeLine(HistoryLine.HISTORY.with(json -> {
+                    json.field("room_id", history.room().value());
+                    json.field("last", history.last());
+                }));
+                HistorySource.Messages messages = reader.messagesOf(history);
+                for (var message = messages.next(); message.isPresent(); message = messages.next()) {
+                    writeLine(HistoryLine.MESSAGE.with(message.get()::writeFields));
+                    progress.at(ProgressListener.Step.WRITE_HISTORIES, ++done, source.count());
+                }
+            }
+        }
+        HistoryManifest manifest = new HistoryManifest(
+                source.histories().size(), done, HexFormat.of().formatHex(digest.digest()));
+        writeLine(HistoryLine.MANIFEST.with(manifest::writeFields));
+        return manifest;
+    }
+
+    private void writeLine(byte[] line) throws IOException {
+        digest.update(line);
+        digest.update((byte) '\n');
+        out.write(line);
+        out.write('\n');
+    }
+}
