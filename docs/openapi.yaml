@@ -205,7 +205,7 @@ paths:
             application/json:
               schema:
                 type: array
-                items: { $ref: "#/components/schemas/Member" }
+                items: { $ref: "#/components/schemas/ListedMember" }
         "400": { $ref: "#/components/responses/MalformedParameter" }
         "401": { $ref: "#/components/responses/CallerUnknown" }
         "403": { $ref: "#/components/responses/CallerRevoked" }
@@ -1209,6 +1209,15 @@ components:
         endpoint: { $ref: "#/components/schemas/Endpoint" }
         role: { $ref: "#/components/schemas/MemberRole" }
         joined_at: { $ref: "#/components/schemas/Time" }
+    ListedMember:
+      type: object
+      additionalProperties: false
+      required: [endpoint, role, joined_at]
+      properties:
+        endpoint: { $ref: "#/components/schemas/Endpoint" }
+        role: { $ref: "#/components/schemas/MemberRole" }
+        joined_at: { $ref: "#/components/schemas/Time" }
+        revoked: { type: boolean, x-api-level: 2, description: True if the user is revoked; missing otherwise. }
     MemberRoom:
       type: object
       additionalProperties: false
@@ -1220,6 +1229,12 @@ components:
         policy: { $ref: "#/components/schemas/Policy" }
         role: { $ref: "#/components/schemas/MemberRole" }
         joined_at: { $ref: "#/components/schemas/Time" }
+        last_link: { type: integer, minimum: 1, x-api-level: 2, description: The number of the last link; missing in a room without a chain. }
+        revoked_members:
+          type: integer
+          minimum: 0
+          x-api-level: 2
+          description: With `last_link`, the number of revoked members. In a room of more than 100 members it is 0 for all but owners.
     RoomKey:
       type: object
       additionalProperties: false

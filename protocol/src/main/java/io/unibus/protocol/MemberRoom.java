@@ -2,9 +2,28 @@ package io.unibus.protocol;
 
 import java.time.Instant;
 
-/** An entry in the list of one member's rooms. */
+/**
+ * An entry in the list of one member's rooms. It changes with the room, so that a client need not ask about the others.
+ *
+ * @param lastLink the number of the last link of the room's chain; 0 without a chain, and from nodes before 0.2.0
+ * @param revokedMembers the number of revoked members of a room with a chain. In a room of more than 100 members it is 0 for
+ *     all but owners
+ */
 public record MemberRoom(
-        RoomId roomId, Subject subject, Epoch epoch, RoomPolicy policy, MemberRole role, Instant joinedAt) {
+        RoomId roomId,
+        Subject subject,
+        Epoch epoch,
+        RoomPolicy policy,
+        MemberRole role,
+        Instant joinedAt,
+        long lastLink,
+        long revokedMembers) {
+    /** Creates an entry that tells of no chain. */
+    public MemberRoom(
+            RoomId roomId, Subject subject, Epoch epoch, RoomPolicy policy, MemberRole role, Instant joinedAt) {
+        this(roomId, subject, epoch, policy, role, joinedAt, 0, 0);
+    }
+
     /**
      * Creates an entry whose time of joining is unknown, and given as {@link Instant#EPOCH}.
      *
@@ -23,7 +42,9 @@ public record MemberRoom(
                 new Epoch(json.requiredLong("epoch")),
                 json.object("policy").map(RoomPolicy::fromJson).orElse(RoomPolicy.DEFAULT),
                 MemberRole.parse(json.requiredString("role")),
-                json.requiredInstant("joined_at"));
+                json.requiredInstant("joined_at"),
+                json.number("last_link").orElse(0L),
+                json.number("revoked_members").orElse(0L));
         json.refuseUnknownFields();
         return room;
     }
@@ -35,5 +56,11 @@ public record MemberRoom(
         json.object("policy", policy::writeFields);
         json.field("role", role.toString());
         json.field("joined_at", joinedAt);
+        if (lastLink > 0) {
+            json.since(ApiLevel.V2, later -> {
+                later.field("last_link", lastLink);
+                later.field("revoked_members", revokedMembers);
+            });
+        }
     }
 }

@@ -102,6 +102,7 @@ public final class NodeBus implements AutoCloseable {
     private final Optional<EnforcedAccess> enforced;
 
     private final HintPublisher hints = new HintPublisher(this::controlConnection);
+    private final RevocationHints revocations = new RevocationHints(hints::publish);
     private final NodeTls tls;
     private final ClusterTroubles troubles;
     /** Present for a single node. */
@@ -321,6 +322,7 @@ public final class NodeBus implements AutoCloseable {
     public void admit(ControlPlane control, Store store, Predicate<String> isEnforced) {
         loginObserver.ifPresent(observer -> observer.open(control));
         enforced.ifPresent(access -> access.start(control, store, isEnforced));
+        revocations.follow(store);
     }
 
     /** Notifies peers of changes of their rooms, best effort. Never blocks. */
@@ -684,6 +686,7 @@ public final class NodeBus implements AutoCloseable {
                 before.close();
             }
             enforced.ifPresent(EnforcedAccess::close);
+            revocations.close();
             hints.close();
             fence.ifPresent(MigrationFence::close);
             fullStore.ifPresent(FullStoreRecovery::close);

@@ -250,9 +250,11 @@ public final class ControlPlane {
         return asAdmin(caller, () -> Outcome.done(store.rooms(page)));
     }
 
-    /** Returns a page of a room's members, ordered by endpoint. */
+    /** Returns a page of a room's members, ordered by endpoint, and who of them is revoked. */
     public Outcome<List<Member>> members(AdmittedCaller caller, RoomId id, PageRequest<Endpoint> page) {
-        return findAsMember(caller, id).map(state -> page.of(state.members()).toList());
+        RevocationLookup revocations = new RevocationLookup(store);
+        return findAsMember(caller, id)
+                .map(state -> page.of(state.members()).map(revocations::mark).toList());
     }
 
     public Outcome<Member> invite(AdmittedCaller caller, RoomId id, InviteRequest request) {
@@ -319,7 +321,9 @@ public final class ControlPlane {
         if (!caller.endpoint().equals(endpoint) && !caller.isAdmin()) {
             return Outcome.refused(new Rejection.MemberNotFound(endpoint));
         }
-        return Outcome.done(store.roomsOf(endpoint, page));
+        RevocationLookup revocations = new RevocationLookup(store);
+        return Outcome.done(
+                store.roomsOf(endpoint, page).stream().map(revocations::mark).toList());
     }
 
     /** Returns a page of the allowlist to an admin, ordered by endpoint. */

@@ -116,7 +116,6 @@ final class AnswerFieldsIT {
         Tour tour = new Tour(level);
         Endpoint guest = Peers.endpoint(30 + level.number());
         tour.rooms(guest);
-        tour.users(guest);
         tour.operations();
         Set<String> expected = DESCRIPTION.answerFields(level.number());
         expected.remove("GET /status: cluster.meta_leader"); // released, and only in a cluster of several servers
@@ -189,6 +188,7 @@ final class AnswerFieldsIT {
                     text(room.invitation(admin, guest, MemberRole.MEMBER, KEY)::writeFields),
                     id);
             room.taken();
+            users(guest); // which revokes this member
             call(200, "GET /rooms", "");
             call(200, "GET /rooms/{room}", "", id);
             call(200, "GET /rooms/{room}/members", "", id);
