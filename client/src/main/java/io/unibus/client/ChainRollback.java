@@ -1,11 +1,16 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.chain.RollbackRules;
 import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.state.LostRemovals;
 import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.RoomLink;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * A room's chain as a node shows it now, compared with the one that was verified before. Nothing is stored until
@@ -16,22 +21,34 @@ public final class ChainRollback {
     private final List<RoomLink> shown;
     private final PinnedChain chain;
     private final List<RoomLink> givenUp;
+    private final LostRemovals lost;
 
-    private ChainRollback(RoomChains chains, List<RoomLink> shown, PinnedChain chain, List<RoomLink> givenUp) {
+    private ChainRollback(
+            RoomChains chains, List<RoomLink> shown, PinnedChain chain, List<RoomLink> givenUp, LostRemovals lost) {
         this.chains = chains;
         this.shown = List.copyOf(shown);
         this.chain = chain;
         this.givenUp = List.copyOf(givenUp);
+        this.lost = lost;
     }
 
-    static ChainRollback read(RoomChains chains, RoomId room) {
+    static ChainRollback read(RoomChains chains, RoomId room, Endpoint self) {
         List<RoomLink> shown = new ArrayList<>();
         PinnedChain chain = chains.readWhole(room, shown);
         List<RoomLink> givenUp = chains.storedLinks(room, 1).stream()
                 .filter(link -> link.number() > shown.size()
                         || !shown.get((int) link.number() - 1).equals(link))
                 .toList();
-        return new ChainRollback(chains, shown, chain, givenUp);
+        LostRemovals earlier = chains.known(room).map(chains::lostRemovals).orElse(LostRemovals.NONE);
+        LostRemovals lost = givenUp.isEmpty() ? earlier : withRemovalsOf(givenUp, earlier, self);
+        return new ChainRollback(chains, shown, chain, givenUp, lost);
+    }
+
+    private static LostRemovals withRemovalsOf(List<RoomLink> givenUp, LostRemovals earlier, Endpoint self) {
+        Set<Endpoint> removed = new TreeSet<>(RollbackRules.removedBy(givenUp));
+        removed.addAll(earlier.members());
+        removed.remove(self);
+        return new LostRemovals(removed, givenUp.get(0).number() - 1);
     }
 
     /** Returns the chain as the node shows it. */
@@ -45,10 +62,28 @@ public final class ChainRollback {
     }
 
     /**
-     * Stores the chain as the node shows it. An owner should rekey next, since members whose removal is lost are
-     * members again.
+     * Returns those whom this client saw removed and who can open the room's key again, because of this rollback or an earlier
+     * one.
+     */
+    public Set<Endpoint> lostRemovals() {
+        List<RoomLink> since = shown.stream()
+                .filter(link -> link.number() > lost.lastCommonLink())
+                .toList();
+        return RollbackRules.notShutOut(lost.members(), chain, since);
+    }
+
+    /**
+     * Stores the chain as the node shows it. While there are {@link #lostRemovals}, this identity sends nothing in the room:
+     * receipts fail with {@link SealingException}. An owner calls {@link Rooms#rekey} next, which repeats these removals.
      */
     public void accept() {
+        chains.saveLostRemovals(chain.room(), lost); // first, so that no crash leaves the chain without them
         chains.replace(shown, chain);
+    }
+
+    /** Stores the chain as the node shows it, and forgets the {@link #lostRemovals}: they can read what is sent from now on. */
+    public void acceptKeepingMembers() {
+        chains.replace(shown, chain);
+        chains.saveLostRemovals(chain.room(), LostRemovals.NONE);
     }
 }

@@ -3,6 +3,7 @@ package io.unibus.client;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainMember;
 
 /**
  * Receives the events of a client that no message handler sees. Called on the client's threads; must not block. What a
@@ -68,6 +69,45 @@ public interface ClientListener {
     /** Handles that this identity is no longer a member of a room, or that the room was deleted. */
     default void onRoomLeft(RoomId room) {
         ClientLog.info("not a member of room {0} any more", room);
+    }
+
+    /**
+     * Handles that an owner has added a member to an encrypted room. Like removals, joins are reported in the order of the
+     * room's chain, from the time on at which this client opened the room, and not in step with messages.
+     */
+    default void onMemberJoined(RoomId room, ChainMember member) {
+        ClientLog.debug("{1} has joined room {0}", room, member.endpoint());
+    }
+
+    /**
+     * Handles that a member has left an encrypted room, or was removed.
+     *
+     * @param author who has signed that: the member itself, or an owner
+     */
+    default void onMemberRemoved(RoomId room, Endpoint member, Endpoint author) {
+        ClientLog.debug("{1} was removed from room {0} by {2}", room, member, author);
+    }
+
+    /**
+     * Handles that the node calls a member of an encrypted room revoked. Nobody has signed that, so a revoked owner stays, and
+     * gets new keys, until another one calls {@link BusRoom#remove}. Any other member is removed by the next rekey. In a room
+     * of more than 100 members, only owners are told at once.
+     */
+    default void onMemberRevoked(RoomId room, ChainMember member) {
+        if (member.isOwner()) {
+            ClientLog.warn(
+                    "{1}, an owner of room {0}, is revoked: another owner must remove it", room, member.endpoint());
+        } else {
+            ClientLog.info("{1}, a member of room {0}, is revoked", room, member.endpoint());
+        }
+    }
+
+    /**
+     * Handles that a room waits for a rekey, since somebody who has left or is revoked still has its key. Called once for each
+     * key; for an owner only with {@link UnibusClientBuilder#manualRekeys}, or when its rekey has failed.
+     */
+    default void onRekeyDue(RoomId room) {
+        ClientLog.info("room {0} waits for a rekey by an owner: somebody who has gone still has its key", room);
     }
 
     /**

@@ -121,14 +121,26 @@ public final class Rooms {
     }
 
     /**
-     * Adds a member, in an encrypted room together with its current key. For owners.
+     * Adds a member, in an encrypted room together with its current key. For owners. The role of a member never changes: remove
+     * it first to add it in another one.
      *
      * @param name the member's name that others see; signed in an encrypted room, not stored in another
      */
     public Member invite(RoomId room, Endpoint endpoint, MemberRole role, Optional<MemberName> name) {
-        if (isEncrypted(room)) {
-            return changes.invite(room, endpoint, role, name);
+        try {
+            return isEncrypted(room) ? changes.invite(room, endpoint, role, name) : add(room, endpoint, role);
+        } catch (ProblemException e) {
+            if (e.hasCode("member-exists")
+                    && client.member(room, endpoint)
+                            .filter(member -> member.role() != role)
+                            .isPresent()) {
+                throw e.explained("A role never changes: remove the member first, then invite it as " + role + ".");
+            }
+            throw e;
         }
+    }
+
+    private Member add(RoomId room, Endpoint endpoint, MemberRole role) {
         return new OutcomeResolver<>(
                         Set.of("epoch-conflict"),
                         () -> client.invite(
@@ -141,8 +153,8 @@ public final class Rooms {
 
     /**
      * Removes a member, or leaves the room when the endpoint is one's own. In an encrypted room an owner who removes
-     * another member rekeys it in the same step, so that the removed member cannot read new messages. After a member
-     * has left, the room needs a rekey by an owner.
+     * another member rekeys it in the same step, so that the removed member cannot read new messages. That is a
+     * {@link #rekey}, which may remove others too. After a member has left, the room needs a rekey by an owner.
      */
     public void remove(RoomId room, Endpoint endpoint) {
         boolean leaves = endpoint.equals(identity.endpoint());
@@ -184,6 +196,9 @@ public final class Rooms {
 
     /**
      * Replaces the key of an encrypted room by a new one, sealed to every member. For owners. Returns the updated room.
+     *
+     * <p>In the same step it removes revoked members, and the {@link ChainRollback#lostRemovals}. A revocation is the unsigned
+     * word of the node, so a revoked owner stays until {@link #remove} names it.
      */
     public Room rekey(RoomId room) {
         if (!isEncrypted(room)) {
@@ -204,7 +219,8 @@ public final class Rooms {
      * @return empty for a room without a chain: one without encryption, or one that no owner has adopted yet
      */
     public Optional<VerifiedChain> verify(RoomId room) {
-        return chains.confirm(room).map(chain -> new VerifiedChain(chain.state()));
+        return chains.confirm(room)
+                .map(confirmed -> new VerifiedChain(confirmed.chain().state(), confirmed.revoked()));
     }
 
     /**
@@ -223,7 +239,7 @@ public final class Rooms {
      * until {@link ChainRollback#accept}.
      */
     public ChainRollback rollback(RoomId room) {
-        return ChainRollback.read(chains, room);
+        return ChainRollback.read(chains, room, identity.endpoint());
     }
 
     RoomChains chains() {

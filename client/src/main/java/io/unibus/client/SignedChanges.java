@@ -1,7 +1,10 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.chain.ConfirmedChain;
 import io.unibus.client.internal.chain.EpochKeySource;
 import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.chain.RoomRekeyer;
+import io.unibus.client.internal.chain.UnaskedRemovals;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.CreateRoomRequest;
@@ -49,7 +52,7 @@ import java.util.stream.Collectors;
  * sealed keys that belong to it. When another change came first, it is verified and this one is repeated on top.
  * Thread-safe.
  */
-final class SignedChanges implements EpochKeySource {
+final class SignedChanges implements EpochKeySource, RoomRekeyer {
     /** The problem codes of changes that were based on an outdated state of the room. */
     private static final Set<String> RACES = Set.of("chain-conflict", "epoch-conflict", "keys-do-not-cover-members");
 
@@ -58,6 +61,7 @@ final class SignedChanges implements EpochKeySource {
     private final Endpoint self;
     private final SecureRandom random;
     private final RoomChains chains;
+    private final UnaskedRemovals unasked = new UnaskedRemovals();
 
     SignedChanges(ControlPlaneClient client, Identity identity, SecureRandom random, RoomChains chains) {
         this.client = client;
@@ -104,7 +108,7 @@ final class SignedChanges implements EpochKeySource {
         return new OutcomeResolver<>(
                         RACES,
                         () -> {
-                            PinnedChain chain = confirmed(room);
+                            PinnedChain chain = confirmed(room).chain();
                             ChainState state = chain.state();
                             Map<Endpoint, SealedKey> keys = Map.of();
                             if (state.member(endpoint).isEmpty()) {
@@ -146,45 +150,64 @@ final class SignedChanges implements EpochKeySource {
     }
 
     /**
-     * Begins the next epoch.
+     * Begins the next epoch, without the members that are revoked, unless they are owners, or whose removal was lost.
      *
-     * @param leaving the member to remove in the same step
+     * @param leaving another member to remove in the same step
      */
     Room rekey(RoomId room, Optional<Endpoint> leaving) {
+        return rekey(room, leaving, leaving.isEmpty());
+    }
+
+    @Override
+    public void rekeyIfDue(RoomId room) {
+        Room unused = rekey(room, Optional.empty(), false);
+    }
+
+    /** @param always whether to rekey even if only members who stay have the key */
+    private Room rekey(RoomId room, Optional<Endpoint> leaving, boolean always) {
         Change change = new Change();
         return new OutcomeResolver<>(
                         RACES,
-                        () -> rekeyOnce(room, leaving, change),
+                        () -> rekeyOnce(room, leaving, always, change),
                         () -> change.ifAccepted(after -> client.room(room)))
                 .run();
     }
 
-    private Room rekeyOnce(RoomId room, Optional<Endpoint> leaving, Change change) {
-        ChainState state = confirmed(room).state();
-        boolean removes = leaving.flatMap(state::member).isPresent();
-        if (leaving.isPresent() && !removes) {
-            if (change.isFirst()) {
-                throw notAMember(leaving.get(), state);
-            }
-            if (!state.rekeyRequired()) {
-                return client.room(room); // another owner has removed the member and rekeyed meanwhile
-            }
+    private Room rekeyOnce(RoomId room, Optional<Endpoint> leaving, boolean always, Change change) {
+        ConfirmedChain confirmed = confirmed(room);
+        ChainState state = confirmed.chain().state();
+        leaving.filter(member -> change.isFirst() && state.member(member).isEmpty())
+                .filter(member -> !unasked.contains(room, member))
+                .ifPresent(member -> {
+                    throw notAMember(member, state);
+                });
+        Set<Endpoint> lost = chains.lostRemovals(confirmed.chain()).members();
+        Set<Endpoint> removed = new TreeSet<>(lost);
+        confirmed.revoked().stream().filter(member -> !state.isOwner(member)).forEach(removed::add);
+        leaving.ifPresent(removed::add);
+        removed.retainAll(state.members().keySet());
+        if (!always && removed.isEmpty() && lost.isEmpty() && !state.rekeyRequired()) {
+            return client.room(room); // an earlier rekey has done all that is needed
         }
+        removed.stream()
+                .filter(member -> !leaving.equals(Optional.of(member)))
+                .forEach(member -> unasked.add(room, member));
+        return beginEpoch(state, removed, change);
+    }
+
+    private Room beginEpoch(ChainState state, Set<Endpoint> removed, Change change) {
         Set<Endpoint> remaining = new TreeSet<>(state.members().keySet());
+        remaining.removeAll(removed);
         LinkDraft draft = LinkDraft.follow(state, self);
-        if (removes) {
-            remaining.remove(leaving.orElseThrow());
-            draft.remove(leaving.orElseThrow());
-        }
+        removed.forEach(draft::remove);
         // A new key for each attempt: that of a failed one may have been sealed to a member who was removed meanwhile.
         RoomSecret secret = RoomSecret.generate(random);
         Epoch epoch = state.epoch().next();
-        Map<Endpoint, SealedKey> keys = sealed(secret, room, epoch, remaining);
+        Map<Endpoint, SealedKey> keys = sealed(secret, state.room(), epoch, remaining);
         ChainState next = sign(draft.rekey(secret.bytes()).keys(keys));
-        List<Endpoint> remove = removes ? List.of(leaving.orElseThrow()) : List.of();
         RekeyRequest request =
-                new RekeyRequest(epoch, keys, remove, Optional.of(next.link().encoded()));
-        return change.send(next, () -> client.rekey(room, request));
+                new RekeyRequest(epoch, keys, removed, Optional.of(next.link().encoded()));
+        return change.send(next, () -> client.rekey(state.room(), request));
     }
 
     PinnedChain adopt(RoomId room, Collection<Member> members) {
@@ -254,7 +277,7 @@ final class SignedChanges implements EpochKeySource {
      * Returns the chain of an encrypted room, with its new links verified, after comparing its members with the node's
      * list.
      */
-    PinnedChain confirmed(RoomId room) {
+    private ConfirmedChain confirmed(RoomId room) {
         return chains.confirm(room).orElseThrow(() -> RoomChains.notAdopted(room));
     }
 

@@ -39,6 +39,7 @@ public final class UnibusClientBuilder {
     private @Nullable Path stateDirectory;
     private boolean stateless;
     private boolean opensAll = true;
+    private boolean rekeys = true;
     private Optional<SSLContext> tls = Optional.empty();
     private Optional<Executor> threads = Optional.empty();
     private ClientListener listener = ClientListener.LOGGING;
@@ -146,6 +147,15 @@ public final class UnibusClientBuilder {
     }
 
     /**
+     * Leaves rekeys to the program, which {@link ClientListener#onRekeyDue} tells of them. By default, the client of an owner
+     * rekeys its open rooms within seconds after a member has left or was revoked, and its messages wait for the new key.
+     */
+    public UnibusClientBuilder manualRekeys() {
+        rekeys = false;
+        return this;
+    }
+
+    /**
      * Connects; see {@link UnibusClient#connect}.
      *
      * @throws IllegalStateException when the identity is missing, or neither {@link #state} nor {@link #stateless}
@@ -193,6 +203,7 @@ public final class UnibusClientBuilder {
         ClientEngine engine = new ClientEngine(new ClientEngine.Setup(
                 new EncryptedRoomCodec.FrameSigner(known.endpoint(), known::sign, new SecureRandom()),
                 rooms.changes(),
+                rekeys ? Optional.of(rooms.changes()) : Optional.empty(),
                 rooms.chains(),
                 control.routes(),
                 bus,

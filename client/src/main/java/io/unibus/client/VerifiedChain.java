@@ -1,22 +1,35 @@
 package io.unibus.client;
 
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainFingerprint;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.ChainState;
+import java.util.Set;
 
 /** The part of a room's chain that this client has verified. Immutable and thread-safe. */
 public final class VerifiedChain {
     private final ChainState state;
+    private final Set<Endpoint> revoked;
 
     VerifiedChain(ChainState state) {
+        this(state, Set.of());
+    }
+
+    VerifiedChain(ChainState state, Set<Endpoint> revoked) {
         this.state = state;
+        this.revoked = revoked;
     }
 
     /** Returns the state after the last link: members with the names that their inviters signed, epoch and subject. */
     public ChainState state() {
         return state;
+    }
+
+    /** Returns the members that the node called revoked during {@link Rooms#verify}. Unlike the rest, nobody has signed this. */
+    public Set<Endpoint> revoked() {
+        return revoked;
     }
 
     public RoomId room() {

@@ -89,6 +89,73 @@ final class ChainRollbackTest {
     }
 
     @Test
+    void nextRekeyRepeatsALostRemovalAlsoAfterARestart() {
+        fake.rollBack(2);
+        rooms.rollback(fake.id).accept();
+        restart();
+        assertThat(rooms.rollback(fake.id).lostRemovals()).containsExactly(bot.endpoint());
+
+        rooms.rekey(fake.id);
+
+        assertThat(fake.key(fake.epoch(), bot.endpoint())).isEmpty();
+        assertThat(rooms.rollback(fake.id).lostRemovals()).isEmpty();
+    }
+
+    @Test
+    void whoWasAddedAndRemovedByLostLinksHasTheKeyUntilARekey() {
+        fake.rollBack(1);
+        rooms.rollback(fake.id).accept();
+        assertThat(rooms.rollback(fake.id).lostRemovals()).containsExactly(bot.endpoint());
+
+        fake.rekeyBy(owner, random);
+
+        assertThat(rooms.rollback(fake.id).lostRemovals()).isEmpty();
+    }
+
+    @Test
+    void whoIsInvitedAgainAfterTheRepeatedRemovalStays() {
+        fake.rollBack(2);
+        rooms.rollback(fake.id).accept();
+        fake.rekeyBy(owner, random, bot.endpoint());
+        fake.joinBy(owner, bot.endpoint(), MemberRole.MEMBER);
+
+        rooms.rekey(fake.id);
+
+        assertThat(fake.member(bot.endpoint())).isPresent();
+    }
+
+    @Test
+    void secondRollbackKeepsTheLostRemovalsOfTheFirst() {
+        fake.rollBack(2);
+        rooms.rollback(fake.id).accept();
+        rooms.invite(fake.id, other.endpoint(), MemberRole.MEMBER);
+        fake.rollBack(2);
+
+        assertThat(rooms.rollback(fake.id).lostRemovals()).containsExactly(bot.endpoint());
+    }
+
+    @Test
+    void keptMembersGetTheNextKey() {
+        fake.rollBack(2);
+        rooms.rollback(fake.id).acceptKeepingMembers();
+
+        rooms.rekey(fake.id);
+
+        assertThat(fake.key(fake.epoch(), bot.endpoint())).isPresent();
+    }
+
+    @Test
+    void damagedListOfLostRemovalsStopsARekey() throws IOException {
+        fake.rollBack(2);
+        rooms.rollback(fake.id).accept();
+        Path file = Files.writeString(directory.resolve("owner.state/rooms/" + fake.id + ".removed"), "2\nU\n");
+
+        assertThatExceptionOfType(StateDirectoryException.class)
+                .isThrownBy(() -> rooms.rekey(fake.id))
+                .withMessageContaining(file.getFileName() + " is damaged");
+    }
+
+    @Test
     void anotherBranchCanBeAccepted() {
         fake.rollBack(3);
         fake.rekeyBy(owner, random);

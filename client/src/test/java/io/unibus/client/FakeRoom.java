@@ -155,6 +155,11 @@ final class FakeRoom {
         members.put(endpoint, new Member(endpoint, role, TIME));
     }
 
+    /** Lists a member as revoked from now on. */
+    synchronized void revoke(Endpoint endpoint) {
+        members.computeIfPresent(endpoint, (key, member) -> new Member(key, member.role(), member.joinedAt(), true));
+    }
+
     synchronized void leave(Endpoint endpoint) {
         members.remove(endpoint);
         rekeyRequired = policy.encrypted();

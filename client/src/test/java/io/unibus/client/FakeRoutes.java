@@ -114,7 +114,9 @@ final class FakeRoutes {
                                 room.epoch(),
                                 room.view().policy(),
                                 member.role(),
-                                member.joinedAt())))
+                                member.joinedAt(),
+                                room.head().map(ChainHead::number).orElse(0L),
+                                room.members().stream().filter(Member::revoked).count())))
                 .toList();
     }
 

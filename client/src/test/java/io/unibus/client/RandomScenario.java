@@ -180,7 +180,13 @@ final class RandomScenario {
 
     private void remove(SimulatedPeer peer) {
         if (peer.equals(world.carol) && room.hasMember(peer.endpoint())) {
-            world.remove(room, peer);
+            if (!room.policy().encrypted() || time.chance(0.4)) {
+                world.remove(room, peer);
+            } else if (time.chance(0.5)) {
+                world.leave(room, peer);
+            } else {
+                world.revoke(room, peer.endpoint());
+            }
         }
     }
 

@@ -1,6 +1,7 @@
 package io.unibus.client;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /** The faults on the paths between one peer and the node. */
 final class SimulatedNetwork {
@@ -19,6 +20,10 @@ final class SimulatedNetwork {
     double requestFailure;
 
     Duration longestDelay = Duration.ofMillis(3);
+
+    /** The answer to each request that would change something; empty while the node makes changes. */
+    Optional<FakeRoutes.Answer> refusalOfChanges = Optional.empty();
+
     boolean reachesBus = true;
 
     void heal() {

@@ -90,6 +90,9 @@ final class SimulatedNode {
             throws IOException {
         requests++;
         travel(network);
+        if (network.refusalOfChanges.isPresent() && !sent.method().equals("GET")) {
+            return InProcessResponse.of(sent, network.refusalOfChanges.get(), Map.of());
+        }
         boolean fails = time.chance(network.requestFailure);
         if (fails && time.chance(0.4)) {
             throw new ConnectException("the node cannot be reached");

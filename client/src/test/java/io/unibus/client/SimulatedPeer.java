@@ -7,6 +7,7 @@ import io.unibus.client.internal.state.PositionStore;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.frame.FrameHeader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -54,6 +55,9 @@ final class SimulatedPeer {
     final List<MessageLoss> losses = new ArrayList<>();
     final List<RefusedFrame> refusals = new ArrayList<>();
 
+    /** What its listener has heard of members and due rekeys. */
+    final List<String> memberEvents = new ArrayList<>();
+
     /** The faults of its client. An exception would be caught there. */
     final List<String> faults = new ArrayList<>();
 
@@ -69,6 +73,7 @@ final class SimulatedPeer {
     private SimulatedProcess process;
     private Optional<UnibusClient> client = Optional.empty();
     private int runs;
+    private boolean rekeysManually;
 
     SimulatedPeer(String name, Identity identity, SimulatedTime time, SimulatedNode node) {
         this.name = name;
@@ -112,6 +117,16 @@ final class SimulatedPeer {
         saved = position;
     }
 
+    /** Has the runs from now on make no rekey by themselves. */
+    void rekeyManually() {
+        rekeysManually = true;
+    }
+
+    /** Returns the operations on rooms, as a command with the same state directory has them. */
+    Rooms rooms() {
+        return new Rooms(node.client(endpoint(), network), identity, state.pins());
+    }
+
     /** Records that a room was joined, so that the next run opens it. */
     void join(SimulatedRoom room) {
         state.memory().join(room.id());
@@ -135,8 +150,8 @@ final class SimulatedPeer {
         note("starts");
         runs++;
         process = newProcess();
-        UnibusClient started = UnibusClient.builder(SimulatedNode.URL)
-                .listener(new Recorder())
+        UnibusClientBuilder builder = UnibusClient.builder(SimulatedNode.URL).listener(new Recorder());
+        UnibusClient started = (rekeysManually ? builder.manualRekeys() : builder)
                 .connect(
                         identity,
                         node.client(endpoint(), network),
@@ -277,6 +292,26 @@ final class SimulatedPeer {
         public void onRoomLeft(RoomId room) {
             note("has left the room");
             open.remove(room);
+        }
+
+        @Override
+        public void onMemberJoined(RoomId room, ChainMember member) {
+            memberEvents.add("joined " + member.endpoint());
+        }
+
+        @Override
+        public void onMemberRemoved(RoomId room, Endpoint member, Endpoint author) {
+            memberEvents.add((member.equals(author) ? "left " : "removed ") + member);
+        }
+
+        @Override
+        public void onMemberRevoked(RoomId room, ChainMember member) {
+            memberEvents.add("revoked " + member.endpoint());
+        }
+
+        @Override
+        public void onRekeyDue(RoomId room) {
+            memberEvents.add("rekey due");
         }
 
         @Override

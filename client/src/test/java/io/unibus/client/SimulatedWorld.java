@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomPolicy;
@@ -80,6 +81,20 @@ final class SimulatedWorld {
         } else {
             room.control().leave(member.endpoint());
         }
+        node.changed(room);
+    }
+
+    /** Has a member leave an encrypted room, as another process of it does. */
+    void leave(SimulatedRoom room, SimulatedPeer member) {
+        member.note("leaves");
+        room.control().leaveBy(member.identity);
+        node.changed(room);
+    }
+
+    /** Has the node list a member of a room as revoked. */
+    void revoke(SimulatedRoom room, Endpoint member) {
+        time.note("a member is revoked");
+        room.control().revoke(member);
         node.changed(room);
     }
 

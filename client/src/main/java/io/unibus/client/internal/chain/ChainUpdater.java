@@ -8,6 +8,7 @@ import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -18,6 +19,7 @@ import java.util.function.LongConsumer;
  */
 public final class ChainUpdater {
     private final Optional<RoomEpochs> epochs;
+    private final BooleanSupplier isRekeying;
     private final LongConsumer onFetched;
     private final SerialTask fetching;
 
@@ -28,12 +30,18 @@ public final class ChainUpdater {
     private CompletableFuture<Long> nextFetch = new CompletableFuture<>();
 
     /**
+     * @param isRekeying returns whether this client is about to replace the key
      * @param onFetched receives the number of the last link after each fetch
      * @param onFailure receives a failure that must end the room
      */
     public ChainUpdater(
-            Optional<RoomEpochs> epochs, ClientRuntime runtime, LongConsumer onFetched, Consumer<Throwable> onFailure) {
+            Optional<RoomEpochs> epochs,
+            ClientRuntime runtime,
+            BooleanSupplier isRekeying,
+            LongConsumer onFetched,
+            Consumer<Throwable> onFailure) {
         this.epochs = epochs;
+        this.isRekeying = isRekeying;
         this.onFetched = onFetched;
         this.fetching = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::fetchInBackground, onFailure);
     }
@@ -45,6 +53,9 @@ public final class ChainUpdater {
 
     /** Returns whether frames may be sealed. If not, has the chain fetched. */
     public boolean isCurrent() {
+        if (isRekeying.getAsBoolean()) { // first: a rekey puts the key in doubt before it ends
+            return false;
+        }
         synchronized (this) {
             if (resolved == doubts) {
                 return true;

@@ -8,8 +8,10 @@ import io.unibus.client.RoomRolledBackException;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
 import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.LostRemovals;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Member;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.Subject;
@@ -147,12 +149,13 @@ public final class RoomChains {
      *
      * @throws RoomForgedException when the node lists too many or too few; the message names them
      */
-    public Optional<PinnedChain> confirm(RoomId room) {
+    public Optional<ConfirmedChain> confirm(RoomId room) {
         Optional<PinnedChain> chain = refresh(room);
         for (int comparisons = 1; chain.isPresent(); comparisons++) {
-            MemberComparison comparison = new MemberComparison(chain.get().state(), client.members(room));
+            List<Member> listed = client.members(room);
+            MemberComparison comparison = new MemberComparison(chain.get().state(), listed);
             if (comparison.difference().isEmpty()) {
-                return chain;
+                return Optional.of(ConfirmedChain.of(chain.get(), listed));
             }
             chain = read(room, chain, (links, after) -> {
                 pins.append(links, after);
@@ -160,13 +163,13 @@ public final class RoomChains {
             });
             Optional<String> difference = comparison.difference();
             if (difference.isEmpty()) {
-                return chain;
+                return chain.map(later -> ConfirmedChain.of(later, listed));
             }
             if (comparisons == MAX_COMPARISONS) {
                 throw new RoomForgedException(room, difference.get());
             }
         }
-        return chain;
+        return Optional.empty();
     }
 
     /**
@@ -198,6 +201,20 @@ public final class RoomChains {
 
     public void replace(List<RoomLink> links, PinnedChain chain) {
         pins.replace(links, chain);
+    }
+
+    /** Returns the removals that rollbacks of a room have lost, without those that a rekey has made good since. */
+    public LostRemovals lostRemovals(PinnedChain chain) {
+        LostRemovals lost = pins.lostRemovals(chain.room());
+        if (lost.members().isEmpty()) {
+            return lost;
+        }
+        List<RoomLink> since = pins.links(chain.room(), lost.lastCommonLink() + 1);
+        return new LostRemovals(RollbackRules.notShutOut(lost.members(), chain, since), lost.lastCommonLink());
+    }
+
+    public void saveLostRemovals(RoomId room, LostRemovals lost) {
+        pins.saveLostRemovals(room, lost);
     }
 
     /** Returns the first links of all verified rooms with this subject. */

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
@@ -47,6 +48,12 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
     /** The time from which on a quorum has confirmed that there are no links but the known ones. */
     private long confirmedAt;
 
+    /** The former members who can open the key of {@link #latest} because their removal was lost in a rollback. */
+    private Set<Endpoint> lostRemovals = Set.of();
+
+    /** The link before which nothing may be sealed, because of lost removals. */
+    private long firstSafeLink;
+
     private boolean closed;
 
     private RoomEpochs(
@@ -68,6 +75,7 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
     public static RoomEpochs open(
             Endpoint self, PinnedChain verified, RoomChains chains, EpochKeySource keySource, LongSupplier nanoTime) {
         RoomEpochs epochs = new RoomEpochs(self, chains, keySource, nanoTime, verified.state());
+        epochs.advanceLatest(verified.state(), chains.lostRemovals(verified).members());
         epochs.addKey(verified, verified.state().epoch());
         return epochs;
     }
@@ -90,8 +98,26 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         return latest;
     }
 
-    /** Returns the key for sealing, that of the epoch after a state of this chain. */
+    /** Returns whether nothing may be sealed until an owner has repeated removals that a rollback has lost. */
+    synchronized boolean hasLostRemovals() {
+        return !lostRemovals.isEmpty();
+    }
+
+    private synchronized void requireNoLostRemovals(ChainState state) {
+        if (hasLostRemovals() || state.head().number() < firstSafeLink) {
+            throw new SealingException("nothing is sent in room " + room() + ", since members whose removal was lost in"
+                    + " a rollback could read it: " + lostRemovals + ". Ask an owner to remove them again and rekey, or"
+                    + " let them read with `unibus room accept-rollback --keep-members " + room() + "`");
+        }
+    }
+
+    /**
+     * Returns the key for sealing, that of the epoch after a state of this chain.
+     *
+     * @throws SealingException when it is not known, or somebody has it whom this client saw removed before a rollback
+     */
     public EpochFrameKey sealingKey(ChainState state) {
+        requireNoLostRemovals(state);
         return keyOf(state.epoch())
                 .orElseThrow(() -> new SealingException("the key of room " + room() + ", epoch " + state.epoch()
                         + " is not known here: ask an owner to rekey the room"));
@@ -104,10 +130,18 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         if (last.member(self).isPresent() && !keys.containsKey(last.epoch())) {
             addKey(verified, last.epoch());
         }
-        synchronized (this) {
-            latest = last.head().number() > latest.head().number() ? last : latest;
-            return latest.head().number();
+        return advanceLatest(
+                last, hasLostRemovals() ? chains.lostRemovals(verified).members() : Set.of());
+    }
+
+    /** Seals by a state from now on, unless a later one is known. Returns the number of the latest link. */
+    private synchronized long advanceLatest(ChainState state, Set<Endpoint> lost) {
+        if (state.head().number() >= latest.head().number()) {
+            firstSafeLink = hasLostRemovals() ? state.head().number() : firstSafeLink;
+            latest = state;
+            lostRemovals = lost;
         }
+        return latest.head().number();
     }
 
     /** Fetches like {@link #fetchLatest}, from a node that has first made sure with a quorum that it knows every link. */

@@ -10,7 +10,9 @@ import io.unibus.client.internal.bus.BusSession;
 import io.unibus.client.internal.bus.GrantedSubject;
 import io.unibus.client.internal.bus.NodeFinder;
 import io.unibus.client.internal.chain.EpochKeySource;
+import io.unibus.client.internal.chain.MemberKeeper;
 import io.unibus.client.internal.chain.RoomChains;
+import io.unibus.client.internal.chain.RoomRekeyer;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.runtime.ClientLog;
@@ -22,6 +24,7 @@ import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,12 +42,14 @@ public final class ClientEngine {
     /**
      * Everything that a client is built with.
      *
+     * @param rekeyer empty if the program rekeys by itself
      * @param opensAll false to open only the rooms that the program names
      * @param release frees the state directory
      */
     public record Setup(
             EncryptedRoomCodec.FrameSigner signer,
             EpochKeySource keys,
+            Optional<RoomRekeyer> rekeyer,
             RoomChains chains,
             ControlPlane control,
             BusLink.Connector connector,
@@ -81,6 +86,7 @@ public final class ClientEngine {
                 new SentIds(setup.signer().random()),
                 setup.memory(),
                 setup.listener(),
+                new MemberKeeper.Parts(self, setup.chains(), setup.rekeyer(), setup.listener(), runtime),
                 setup.outboxBytes(),
                 setup.overflow(),
                 this::failed);

@@ -3,6 +3,7 @@ package io.unibus.client.internal.room;
 import io.unibus.client.ClientListener;
 import io.unibus.client.OverflowPolicy;
 import io.unibus.client.internal.bus.BusSession;
+import io.unibus.client.internal.chain.MemberKeeper;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.send.FrameSender;
@@ -24,6 +25,7 @@ record ClientParts(
         SentIds sentIds,
         RoomMemory memory,
         ClientListener listener,
+        MemberKeeper.Parts members,
         long outboxBytes,
         OverflowPolicy overflow,
         Consumer<Throwable> onFatal) {}

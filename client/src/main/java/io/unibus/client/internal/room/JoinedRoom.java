@@ -7,13 +7,14 @@ import io.unibus.client.RoomRef;
 import io.unibus.client.UnexpectedAnswerException;
 import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.chain.ChainUpdater;
+import io.unibus.client.internal.chain.MemberKeeper;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.HeadSightings;
 import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.Epoch;
+import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.chain.ChainState;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A room that this client takes part in: its chain, its keys and its lanes. Thread-safe; closed by {@link RoomDirectory}. */
-public final class JoinedRoom {
+public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private static final Duration GRANT_LIMIT = Duration.ofSeconds(5);
     private static final Duration REMOVAL_CONFIRMATION_LIMIT = Duration.ofSeconds(2);
     private static final Duration RECENT_ACTIVITY = Duration.ofSeconds(10);
@@ -35,6 +36,7 @@ public final class JoinedRoom {
     private final Optional<RoomEpochs> epochs;
     private final HeadSightings sightings;
     private final ClientParts client;
+    private final Optional<MemberKeeper> members;
     private final ChainUpdater chain;
     private final RoomLane messages;
     private final AtomicReference<@Nullable ClientException> closed = new AtomicReference<>();
@@ -42,11 +44,13 @@ public final class JoinedRoom {
 
     /**
      * @param epochs empty in a room without encryption; closed with this room
+     * @param revoked the members that the node calls revoked
      * @param linkAtFetch the link that there was before the chain was fetched
      */
     public JoinedRoom(
             RoomRef room,
             Optional<RoomEpochs> epochs,
+            Set<Endpoint> revoked,
             HeadSightings sightings,
             RoomCodec codec,
             Optional<BusLink> linkAtFetch,
@@ -55,7 +59,8 @@ public final class JoinedRoom {
         this.epochs = epochs;
         this.sightings = sightings;
         this.client = client;
-        this.chain = new ChainUpdater(epochs, client.runtime(), this::fetched, this::failed);
+        this.members = epochs.map(known -> new MemberKeeper(client.members(), known, revoked, this, this::failed));
+        this.chain = new ChainUpdater(epochs, client.runtime(), this::isRekeying, this::fetched, this::failed);
         RoomLane.Subjects subjects = new RoomLane.Subjects(
                 BusSubjects.heard(room.roomId(), room.subject(), room.policy()),
                 BusSubjects.published(room.roomId(), room.subject(), room.policy()),
@@ -78,6 +83,7 @@ public final class JoinedRoom {
         if (isClosed()) {
             client.session().unsubscribe(messages);
         }
+        members.ifPresent(MemberKeeper::check);
     }
 
     /** Waits until the bus has granted the room, for some seconds at most. */
@@ -90,21 +96,30 @@ public final class JoinedRoom {
         messages.inbox().add(() -> messages.dispatcher().run(handler));
     }
 
-    /** Handles the epoch that a node lists for this room. If it is news, nothing is sealed until the chain is fetched. */
-    void listedWith(Epoch epoch) {
-        if (epochs.filter(known -> !known.sealingState().epoch().equals(epoch)).isPresent()) {
-            mayHaveNewKey();
-        }
+    /** Handles this room's entry in a node's list. If its epoch is news, nothing is sealed until the chain is fetched. */
+    void listedAs(MemberRoom listed) {
+        members.ifPresent(keeper -> keeper.listed(listed));
+    }
+
+    private boolean isRekeying() {
+        return members.isPresent() && members.get().holdsMessages();
+    }
+
+    @Override
+    public void resume() {
+        messages.wake();
     }
 
     /** Stops sealing until the chain is fetched. Frames that arrive from now on are judged by what is fetched. */
-    private void mayHaveNewKey() {
+    @Override
+    public void mayHaveNewKey() {
         chain.doubt();
         CompletableFuture<Long> fetch = chain.refresh();
         messages.inbox().addAfter(fetch, () -> advanceTo(fetch.join()));
     }
 
     /** Has the chain fetched, which may have new members. */
+    @Override
     public void refresh() {
         var unused = chain.refresh();
     }
@@ -154,6 +169,7 @@ public final class JoinedRoom {
     private void fetched(long link) {
         messages.wake();
         messages.inbox().add(() -> advanceTo(link));
+        members.ifPresent(MemberKeeper::check);
     }
 
     private void advanceTo(long link) {

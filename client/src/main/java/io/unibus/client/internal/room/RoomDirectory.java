@@ -222,7 +222,7 @@ public final class RoomDirectory {
             boolean wasJoined = joined.contains(room.roomId()) || entry.orElse(null) instanceof RoomTable.Entry.Joined;
             if (entry.orElse(null) instanceof RoomTable.Entry.Joined open
                     && !open.room().isClosed()) {
-                open.room().listedWith(room.epoch());
+                open.room().listedAs(room);
             } else if (isWorthALook(entry, room, wasJoined, time)) {
                 if (wasJoined) {
                     table.claim(room.roomId(), entry).ifPresent(claim -> openSoon(claim, room, claim.offer()));

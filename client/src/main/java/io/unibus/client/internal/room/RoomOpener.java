@@ -6,6 +6,7 @@ import io.unibus.client.RoomInvitation;
 import io.unibus.client.RoomRef;
 import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.chain.ChainPreview;
+import io.unibus.client.internal.chain.ConfirmedChain;
 import io.unibus.client.internal.chain.EpochKeySource;
 import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomEpochs;
@@ -16,6 +17,7 @@ import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.codec.SessionGaps;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
@@ -25,6 +27,7 @@ import io.unibus.protocol.frame.ReplayGuard;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Verifies the rooms that a node lists, and opens them with the codec for their policy. Thread-safe. */
@@ -44,9 +47,10 @@ final class RoomOpener {
      * A room with the properties of its verified chain rather than those of the node's list.
      *
      * @param chain empty in a room without encryption
+     * @param revoked the members that the node calls revoked
      * @param link the link that there was before the chain was fetched
      */
-    record VerifiedRoom(RoomRef room, Optional<PinnedChain> chain, Optional<BusLink> link) {}
+    record VerifiedRoom(RoomRef room, Optional<PinnedChain> chain, Set<Endpoint> revoked, Optional<BusLink> link) {}
 
     RoomOpener(EncryptedRoomCodec.FrameSigner signer, RoomChains chains, EpochKeySource keys, ClientParts client) {
         this.signer = signer;
@@ -86,14 +90,15 @@ final class RoomOpener {
         Optional<ChainPreview> preview = offer.flatMap(Offer::preview);
         if (isPlain(listed, preview)) {
             RoomRef plain = new RoomRef(id, listed.subject(), listed.epoch(), listed.policy(), listed.role());
-            return new VerifiedRoom(plain, Optional.empty(), link);
+            return new VerifiedRoom(plain, Optional.empty(), Set.of(), link);
         }
-        PinnedChain chain = chains.confirm(id).orElseThrow(() -> RoomChains.notAdopted(id));
+        ConfirmedChain confirmed = chains.confirm(id).orElseThrow(() -> RoomChains.notAdopted(id));
+        PinnedChain chain = confirmed.chain();
         preview.ifPresent(chains::requireContinued);
         ChainState state = chain.state();
         RoomRef room = new RoomRef(
                 id, state.subject(), state.epoch(), state.policy(), self(state).role());
-        return new VerifiedRoom(room, Optional.of(chain), link);
+        return new VerifiedRoom(room, Optional.of(chain), confirmed.revoked(), link);
     }
 
     private ChainMember self(ChainState state) {
@@ -139,7 +144,7 @@ final class RoomOpener {
                         sightings,
                         new SessionGaps((sender, frames) -> client.listener().onMissing(id, sender, frames)),
                         runtime);
-        return new JoinedRoom(verified.room(), epochs, sightings, codec, verified.link(), client);
+        return new JoinedRoom(verified.room(), epochs, verified.revoked(), sightings, codec, verified.link(), client);
     }
 
     private ReplayGuard guardOf(ChainState room) {

@@ -7,6 +7,7 @@ import io.unibus.client.RefusedFrame;
 import io.unibus.client.RoomInvitation;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainMember;
 
 /** Passes events to a program's listener, and logs what that throws, so that it does not end a room or the client. */
 public final class GuardedListener implements ClientListener {
@@ -68,6 +69,26 @@ public final class GuardedListener implements ClientListener {
     @Override
     public void onRoomLeft(RoomId room) {
         tell(() -> listener.onRoomLeft(room));
+    }
+
+    @Override
+    public void onMemberJoined(RoomId room, ChainMember member) {
+        tell(() -> listener.onMemberJoined(room, member));
+    }
+
+    @Override
+    public void onMemberRemoved(RoomId room, Endpoint member, Endpoint author) {
+        tell(() -> listener.onMemberRemoved(room, member, author));
+    }
+
+    @Override
+    public void onMemberRevoked(RoomId room, ChainMember member) {
+        tell(() -> listener.onMemberRevoked(room, member));
+    }
+
+    @Override
+    public void onRekeyDue(RoomId room) {
+        tell(() -> listener.onRekeyDue(room));
     }
 
     @Override

@@ -28,6 +28,12 @@ public interface ChainPins {
     /** Replaces the chain of a room. */
     void replace(List<RoomLink> links, PinnedChain chain);
 
+    /** Returns the removals that the rollbacks of a room have lost, whether or not an owner has repeated them since. */
+    LostRemovals lostRemovals(RoomId room);
+
+    /** Replaces the lost removals of a room. */
+    void saveLostRemovals(RoomId room, LostRemovals lost);
+
     /** Returns the first links of all rooms with this subject. */
     List<LinkContent> firstLinks(Subject subject);
 

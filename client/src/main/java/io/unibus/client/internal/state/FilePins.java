@@ -46,6 +46,20 @@ public final class FilePins implements ChainPins {
     }
 
     @Override
+    public LostRemovals lostRemovals(RoomId room) {
+        return lostRemovalsFile(room).read();
+    }
+
+    @Override
+    public void saveLostRemovals(RoomId room, LostRemovals lost) {
+        lostRemovalsFile(room).write(lost);
+    }
+
+    private LostRemovalsFile lostRemovalsFile(RoomId room) {
+        return new LostRemovalsFile(directory.resolve(room + ".removed"), locks);
+    }
+
+    @Override
     public List<RoomLink> links(RoomId room, long from) {
         return chainFile(room).links(from);
     }

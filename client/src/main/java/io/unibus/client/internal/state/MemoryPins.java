@@ -14,6 +14,7 @@ import java.util.Optional;
 public final class MemoryPins implements ChainPins {
     private final Map<RoomId, PinnedChain> chains = new HashMap<>();
     private final Map<RoomId, List<RoomLink>> links = new HashMap<>();
+    private final Map<RoomId, LostRemovals> lostRemovals = new HashMap<>();
 
     @Override
     public synchronized Optional<PinnedChain> find(RoomId room) {
@@ -34,6 +35,16 @@ public final class MemoryPins implements ChainPins {
     public synchronized void replace(List<RoomLink> all, PinnedChain chain) {
         links.put(chain.room(), new ArrayList<>(all));
         chains.put(chain.room(), chain);
+    }
+
+    @Override
+    public synchronized LostRemovals lostRemovals(RoomId room) {
+        return lostRemovals.getOrDefault(room, LostRemovals.NONE);
+    }
+
+    @Override
+    public synchronized void saveLostRemovals(RoomId room, LostRemovals lost) {
+        lostRemovals.put(room, lost);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.GuardedListener;
 import io.unibus.client.internal.runtime.RecordingListener;
 import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.LostRemovals;
 import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.client.internal.state.PositionStore;
@@ -64,6 +65,7 @@ final class ScriptedClient {
                 (chain, link) -> {
                     throw new AssertionError("a room without encryption has no key");
                 },
+                Optional.empty(),
                 new RoomChains(nodes, new NoPins()),
                 nodes,
                 nodes,
@@ -141,6 +143,14 @@ final class ScriptedClient {
 
         @Override
         public void replace(List<RoomLink> links, PinnedChain chain) {}
+
+        @Override
+        public LostRemovals lostRemovals(RoomId room) {
+            return LostRemovals.NONE;
+        }
+
+        @Override
+        public void saveLostRemovals(RoomId room, LostRemovals lost) {}
 
         @Override
         public List<LinkContent> firstLinks(Subject subject) {

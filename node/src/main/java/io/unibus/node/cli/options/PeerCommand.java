@@ -57,8 +57,8 @@ public abstract class PeerCommand extends BaseCommand {
         run(identity, ControlPlaneClient.of(found.url(), identity, found.trust()));
     }
 
-    /** Connects to the bus, for the rooms that the command names. */
-    protected final UnibusClient bus(Identity identity, ClientListener listener) {
+    /** Returns the builder of a client of the bus, for the rooms that the command names. */
+    protected final UnibusClientBuilder bus(Identity identity, ClientListener listener) {
         NodeAddress found = Objects.requireNonNull(node);
         UnibusClientBuilder builder = UnibusClient.builder(found.url())
                 .identity(identity)
@@ -66,7 +66,7 @@ public abstract class PeerCommand extends BaseCommand {
                 .onlyNamedRooms()
                 .listener(listener);
         found.trust().ifPresent(builder::trust);
-        return builder.connect();
+        return builder;
     }
 
     /** Returns a client for the status of the chosen node. */

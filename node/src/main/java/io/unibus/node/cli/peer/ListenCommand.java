@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "",
             "In an encrypted room, each message is shown with the sender's signed name, or else the sender's"
                     + " endpoint. With several rooms, a line begins with the room's subject. Refused and lost"
-                    + " messages are reported on standard error."
+                    + " messages, and members who join, go or are revoked, are reported on standard error."
         },
         footer = {
             "",
@@ -98,6 +99,9 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
     @Option(names = "--no-newline", description = "With --raw: print no line feed.")
     private boolean noNewline;
 
+    @Mixin
+    private final RekeyOption rekeys = new RekeyOption();
+
     private final CompletableFuture<End> end = new CompletableFuture<>();
     private ExitCode exitCode = ExitCode.OK;
 
@@ -107,7 +111,7 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
         MessagePrinter printer = new MessagePrinter(System.out, format(), count == null ? Long.MAX_VALUE : count, end);
         StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
         try (PipeWatcher pipe = new PipeWatcher(printer::outputClosed);
-                UnibusClient bus = bus(identity, notices)) {
+                UnibusClient bus = rekeys.applyTo(bus(identity, notices)).connect()) {
             pipe.start();
             var unused = end.whenComplete((reason, failure) -> bus.stop());
             List<BusRoom> rooms = open(bus, start);

@@ -2,7 +2,13 @@ package io.unibus.node.cli.peer;
 
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.Rooms;
+import io.unibus.client.VerifiedChain;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine.Parameters;
 
 /** A subcommand of {@code unibus room} about one room. */
@@ -17,4 +23,26 @@ abstract class OneRoomCommand extends RoomSubcommand {
     }
 
     abstract void run(Identity identity, ControlPlaneClient client, RoomId room);
+
+    /**
+     * Runs a change that rekeys a room. Tells on standard error who else it has removed, and which revoked owners have got the
+     * new key.
+     *
+     * @param named the members whose removal is no news
+     */
+    final <T> T rekeying(Rooms rooms, RoomId room, Set<Endpoint> named, Supplier<T> change) {
+        Optional<VerifiedChain> before = rooms.verify(room);
+        T result = change.get();
+        StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
+        before.ifPresent(chain -> chain.state().members().values().stream()
+                .filter(member -> chain.revoked().contains(member.endpoint()) && !named.contains(member.endpoint()))
+                .forEach(member -> {
+                    if (member.isOwner()) {
+                        notices.onMemberRevoked(room, member);
+                    } else {
+                        notices.tell("removed " + member.endpoint() + ", who is revoked");
+                    }
+                }));
+        return result;
+    }
 }

@@ -18,6 +18,8 @@ import io.unibus.protocol.chain.MemberName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -164,7 +166,10 @@ public final class RoomCommand extends BaseCommand {
         @SuppressWarnings("NullAway.Init") // set by picocli
         private Endpoint endpoint;
 
-        @Option(names = "--owner", description = "Invite the endpoint as an owner, who may invite, remove and rekey.")
+        @Option(
+                names = "--owner",
+                description =
+                        "Invite the endpoint as an owner, who may invite, remove and rekey. To make a member an owner, remove it first.")
         private boolean owner;
 
         @Option(
@@ -184,7 +189,7 @@ public final class RoomCommand extends BaseCommand {
 
     @Command(
             name = "members",
-            description = "List the members of a room.",
+            description = "List the members of a room, and who of them is revoked.",
             footer = {"", "Example:", "  unibus room members --identity alice.seed team.chat"})
     static final class Members extends OneRoomCommand {
         @Override
@@ -212,8 +217,13 @@ public final class RoomCommand extends BaseCommand {
                         .in(() -> rooms.verify(room)
                                 .map(chain -> chain.state().members().values())
                                 .orElse(List.of()));
-                rooms.remove(room, found);
-                return found;
+                Supplier<Endpoint> removal = () -> {
+                    rooms.remove(room, found);
+                    return found;
+                };
+                return found.equals(identity.endpoint())
+                        ? removal.get()
+                        : rekeying(rooms, room, Set.of(found), removal);
             });
             json.print(
                     out(),
@@ -227,12 +237,14 @@ public final class RoomCommand extends BaseCommand {
 
     @Command(
             name = "rekey",
-            description = "Give a room a new key, sealed to each member.",
+            description =
+                    "Give a room a new key, sealed to each member. Revoked members are removed, unless they are owners.",
             footer = {"", "Example:", "  unibus room rekey --identity alice.seed team.chat"})
     static final class Rekey extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
-            Room rekeyed = withRooms(identity, client, rooms -> rooms.rekey(room));
+            Room rekeyed =
+                    withRooms(identity, client, rooms -> rekeying(rooms, room, Set.of(), () -> rooms.rekey(room)));
             print(rekeyed);
         }
     }

@@ -5,6 +5,7 @@ import io.unibus.node.cli.options.PeerCommand;
 import io.unibus.node.cli.terminal.TableWidth;
 import io.unibus.node.cli.terminal.TextTable;
 import io.unibus.protocol.Member;
+import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import java.io.PrintWriter;
 import java.util.List;
@@ -46,8 +47,13 @@ abstract class RoomSubcommand extends PeerCommand {
 
     final void printTable(List<Member> members, PrintWriter to) {
         TextTable table = new TextTable("ENDPOINT", "ROLE", "JOINED");
-        members.forEach(member -> table.row(width.id(member.endpoint()), member.role(), width.time(member.joinedAt())));
+        members.forEach(member -> table.row(
+                width.id(member.endpoint()), role(member.role(), member.revoked()), width.time(member.joinedAt())));
         width.print(table, to);
+    }
+
+    static String role(MemberRole role, boolean revoked) {
+        return revoked ? role + ",revoked" : role.toString();
     }
 
     static String yesNo(boolean value) {

@@ -49,6 +49,13 @@ final class RoomVerifyCommand extends OneRoomCommand {
         out().println("link         " + chain.head().number() + ", "
                 + chain.head().hash());
         out().println("fingerprint  " + chain.fingerprint());
+        if (chain.state().rekeyRequired()) {
+            out().println("This room waits for a rekey: a member who has left still has its key.");
+        }
+        if (!chain.revoked().isEmpty()) {
+            out().println(
+                            "Revoked members still have the key; only the node says who is revoked. A rekey removes them, but an owner only goes with `unibus room remove`.");
+        }
         if (chain.isTrustedOnFirstUse()) {
             out().println("This room is older than its chain: nobody had signed its members before the first"
                     + " link.");
@@ -62,7 +69,7 @@ final class RoomVerifyCommand extends OneRoomCommand {
                 .values()
                 .forEach(member -> table.row(
                         member.endpoint(),
-                        member.role(),
+                        role(member.role(), chain.revoked().contains(member.endpoint())),
                         member.name().map(MemberName::value).orElse("")));
         return table;
     }
@@ -75,12 +82,18 @@ final class RoomVerifyCommand extends OneRoomCommand {
         json.field("hash", chain.head().hash().hex());
         json.field("fingerprint", chain.fingerprint().digits());
         json.field("trusted_on_first_use", chain.isTrustedOnFirstUse());
-        json.array("members", List.copyOf(chain.state().members().values()), RoomVerifyCommand::write);
+        json.array(
+                "members",
+                List.copyOf(chain.state().members().values()),
+                (member, fields) -> write(member, chain.revoked().contains(member.endpoint()), fields));
     }
 
-    private static void write(ChainMember member, JsonWriter json) {
+    private static void write(ChainMember member, boolean revoked, JsonWriter json) {
         json.field("endpoint", member.endpoint().nkey());
         json.field("role", member.role().toString());
         member.name().ifPresent(name -> json.field("name", name.value()));
+        if (revoked) {
+            json.field("revoked", true);
+        }
     }
 }

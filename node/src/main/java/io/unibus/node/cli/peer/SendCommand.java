@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -83,6 +84,9 @@ public final class SendCommand extends PeerCommand {
     @Option(names = "--wait", description = "Print the receipt of each message.")
     private boolean wait;
 
+    @Mixin
+    private final RekeyOption rekeys = new RekeyOption();
+
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
         if (Stream.of(!words.isEmpty(), file != null, json)
@@ -95,7 +99,7 @@ public final class SendCommand extends PeerCommand {
         Optional<FrameMessage> single = singleMessage();
         StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
         ReceiptQueue receipts = new ReceiptQueue(wait ? Optional.of(out()) : Optional.empty());
-        try (UnibusClient bus = bus(identity, notices)) {
+        try (UnibusClient bus = rekeys.applyTo(bus(identity, notices)).connect()) {
             BusRoom room = bus.room(roomName);
             if (type != null && !room.info().policy().encrypted()) {
                 notices.tell("--type has no effect: a room without encryption carries only the bytes");

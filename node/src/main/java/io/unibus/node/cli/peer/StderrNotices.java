@@ -11,6 +11,7 @@ import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainMember;
 import java.io.PrintWriter;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
@@ -69,6 +70,39 @@ final class StderrNotices implements ClientListener {
     public void onRoomLeft(RoomId room) {
         onEnd.accept(
                 room, new FatalException(ExitCode.UNEXPECTED, "you are not a member of room " + room + " any more"));
+    }
+
+    @Override
+    public void onMemberJoined(RoomId room, ChainMember member) {
+        tell(describe(member) + " has joined room " + room + (member.isOwner() ? " as an owner" : ""));
+    }
+
+    @Override
+    public void onMemberRemoved(RoomId room, Endpoint member, Endpoint author) {
+        tell(member
+                + (member.equals(author)
+                        ? " has left room " + room
+                        : " was removed from room " + room + " by " + author));
+    }
+
+    @Override
+    public void onMemberRevoked(RoomId room, ChainMember member) {
+        tell(
+                member.isOwner()
+                        ? describe(member) + ", an owner of room " + room + ", is revoked but keeps getting its keys:"
+                                + " another owner must run `unibus room remove " + room + " " + member.endpoint() + "`"
+                        : describe(member) + ", a member of room " + room + ", is revoked");
+    }
+
+    @Override
+    public void onRekeyDue(RoomId room) {
+        tell("room " + room + " waits for a rekey, since somebody who has gone still has its key: an owner must run"
+                + " `unibus room rekey " + room + "`");
+    }
+
+    private static String describe(ChainMember member) {
+        return member.endpoint()
+                + member.name().map(name -> " (" + name.value() + ")").orElse("");
     }
 
     @Override
