@@ -3,11 +3,14 @@ package io.unibus.protocol;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * Removes malformed lines from the message headers in the byte stream of a NATS server. A server forwards headers
  * without checking them. A client library that meets malformed ones stops reading its connection, without an error,
- * until its pings time out: any member of a room could cut off all the others. All other bytes pass unchanged.
+ * until its pings time out: any member of a room could cut off all the others. It also removes a publisher's status from
+ * a stored message, which the library would pass on without headers and payload, and the middle of very many lines. All
+ * other bytes pass unchanged.
  *
  * <p>Accepts input in pieces of any size and outputs whole control lines and headers. Not thread-safe; use one for each
  * connection.
@@ -18,6 +21,13 @@ public final class MessageHeaderFilter {
     private static final byte[] WITHOUT_HEADERS = ascii("MSG ");
     private static final byte[] END = ascii("\r\n");
     private static final byte[] NO_HEADERS = {};
+    /** Begins a line that the server adds to a message from a stream, and never to a status of its own. */
+    private static final byte[] SEQUENCE = ascii("\r\nNats-Sequence:");
+
+    /** Limits the header lines of a message: a line of 4 bytes takes about a hundred once it is parsed. */
+    private static final int MAX_HEADERS = 128;
+    /** The number of lines at the end that are always kept; they include those of the server. */
+    private static final int LAST_HEADERS = 16;
 
     /**
      * The maximum length of a control line that is parsed; longer ones pass unchanged. The longest relevant one has two
@@ -185,7 +195,7 @@ public final class MessageHeaderFilter {
     private static boolean isWellFormed(byte[] headers) {
         int end = endOfLine(headers, 0);
         boolean valid = isStatus(headers, end);
-        while (valid) {
+        for (int lines = 0; valid && lines <= MAX_HEADERS; lines++) {
             int at = end + END.length;
             end = endOfLine(headers, at);
             if (end == at) {
@@ -196,26 +206,28 @@ public final class MessageHeaderFilter {
         return false;
     }
 
-    /** Returns headers without their malformed lines; an empty array when no line is valid. */
+    /** Returns headers without their malformed and surplus lines; an empty array when no line is valid. */
     private static byte[] repair(byte[] headers) {
-        ByteArrayOutputStream kept = new ByteArrayOutputStream(headers.length);
-        int at = endOfLine(headers, 0);
-        boolean status = isStatus(headers, at);
-        kept.write(status ? headers : VERSION, 0, status ? at : VERSION.length);
+        int first = endOfLine(headers, 0);
+        boolean status = isStatus(headers, first);
+        int[] lines = IntStream.iterate(
+                        first + END.length, at -> at < headers.length, at -> endOfLine(headers, at) + END.length)
+                .filter(at -> isHeader(headers, at, endOfLine(headers, at)))
+                .toArray();
+        if (lines.length == 0 && !(status && first > VERSION.length)) {
+            return NO_HEADERS;
+        }
+        ByteArrayOutputStream kept = new ByteArrayOutputStream();
+        kept.write(status ? headers : VERSION, 0, status ? first : VERSION.length);
         kept.writeBytes(END);
-        int lines = status && at > VERSION.length ? 1 : 0;
-        at += END.length;
-        while (at < headers.length) {
-            int end = endOfLine(headers, at);
-            if (isHeader(headers, at, end)) {
-                kept.write(headers, at, end - at);
+        for (int i = 0; i < lines.length; i++) {
+            if (i < MAX_HEADERS - LAST_HEADERS || i >= lines.length - LAST_HEADERS) {
+                kept.write(headers, lines[i], endOfLine(headers, lines[i]) - lines[i]);
                 kept.writeBytes(END);
-                lines++;
             }
-            at = end + END.length;
         }
         kept.writeBytes(END);
-        return lines == 0 ? NO_HEADERS : kept.toByteArray();
+        return kept.toByteArray();
     }
 
     private static int endOfLine(byte[] headers, int from) {
@@ -228,7 +240,8 @@ public final class MessageHeaderFilter {
     }
 
     /**
-     * Returns whether the first line is {@code NATS/1.0}, optionally followed by a status of three digits and a text.
+     * Returns whether the first line is {@code NATS/1.0}, followed by a status of three digits and a text only if the
+     * message is not a stored one.
      */
     private static boolean isStatus(byte[] headers, int end) {
         if (!begins(headers, end, VERSION)) {
@@ -246,7 +259,12 @@ public final class MessageHeaderFilter {
                 return false;
             }
         }
-        return isText(headers, at + 4, end);
+        return isText(headers, at + 4, end) && !isStored(headers);
+    }
+
+    private static boolean isStored(byte[] headers) {
+        return IntStream.rangeClosed(0, headers.length - SEQUENCE.length)
+                .anyMatch(at -> Arrays.equals(headers, at, at + SEQUENCE.length, SEQUENCE, 0, SEQUENCE.length));
     }
 
     private static boolean isHeader(byte[] headers, int from, int end) {

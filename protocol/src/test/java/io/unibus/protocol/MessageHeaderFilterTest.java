@@ -37,6 +37,7 @@ final class MessageHeaderFilterTest {
                 "NATS/1.0|A: \u00ff|B: c||#NATS/1.0|B: c||",
                 "\u0000A: b|B: c||#NATS/1.0|B: c||",
                 "NATS/1.0|A~B: c|D: e||#NATS/1.0|D: e||",
+                "NATS/1.0 404 Nats-Stream: a|Nats-Sequence: 2||#NATS/1.0|Nats-Sequence: 2||",
                 "NATS/1.0|A: b||C: d||#NATS/1.0|A: b|C: d||",
             })
     void linesOfNoValidFormAreLeftOut(String headers, String kept) {
@@ -50,6 +51,15 @@ final class MessageHeaderFilterTest {
     @ValueSource(strings = {"\u0000\u0001\u0002", "HTTP/1.0||", "NATS/1.0|x||", "x"})
     void messageWithoutAnyValidLineHasNoHeaders(String headers) {
         assertThat(filtered(hmsg(lines(headers), "data") + "PING\r\n", 4)).isEqualTo("MSG s 1 4\r\ndata\r\nPING\r\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {128, 129, 100_000})
+    void ofVeryManyLinesTheFirstAndTheLastAreKept(int count) {
+        String many = "NATS/1.0|First: 1|" + "A: b|".repeat(count - 2) + "Last: 2||";
+        String kept = "NATS/1.0|First: 1|" + "A: b|".repeat(126) + "Last: 2||";
+
+        assertThat(filtered(hmsg(lines(many), "data"), 4096)).isEqualTo(hmsg(lines(kept), "data"));
     }
 
     @Test
