@@ -4,6 +4,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Renders a {@link ServerConfig} in the server's own format. The text holds secrets. */
 final class ConfigText {
@@ -122,7 +123,8 @@ final class ConfigText {
     private void accounts(ServerConfig config) {
         if (!config.accounts().isEmpty()) {
             line("accounts {");
-            config.accounts().forEach(this::account);
+            config.accounts().forEach(account -> account(account, config.links()));
+            config.links().forEach(this::relay);
             line("}");
         }
         config.systemAccount().ifPresent(account -> value("system_account", account));
@@ -139,7 +141,7 @@ final class ConfigText {
         });
     }
 
-    private void account(NatsAccount account) {
+    private void account(NatsAccount account, List<OneWayLink> links) {
         line("  " + ConfigQuoting.quoted(account.name()) + ": {");
         if (account.jetStream()) {
             line("    jetstream: enabled");
@@ -155,23 +157,60 @@ final class ConfigText {
             }
         }
         line("    ]");
-        sharedSubjects(account);
+        list("exports", exports(account, links));
+        list("imports", imports(account, links));
         line("  }");
     }
 
-    private void sharedSubjects(NatsAccount account) {
-        if (!account.exports().isEmpty()) {
-            line("    exports: [");
-            account.exports()
-                    .forEach(export -> line("      { stream: " + ConfigQuoting.quoted(export.subject()) + ", accounts: "
-                            + quotedList(List.of(export.account())) + " }"));
-            line("    ]");
-        }
-        if (!account.imports().isEmpty()) {
-            line("    imports: [");
-            account.imports()
-                    .forEach(imported -> line("      { stream: { account: " + ConfigQuoting.quoted(imported.account())
-                            + ", subject: " + ConfigQuoting.quoted(imported.subject()) + " } }"));
+    private static List<String> exports(NatsAccount account, List<OneWayLink> links) {
+        Stream<String> streams = account.exports().stream()
+                .map(export -> "stream: " + ConfigQuoting.quoted(export.subject()) + ", accounts: "
+                        + quotedList(List.of(export.account())));
+        Stream<String> services = links.stream()
+                .filter(link -> link.to().equals(account.name()))
+                .map(link -> serviceExport(link.targetSubject(), link.relay()));
+        return Stream.concat(streams, services).toList();
+    }
+
+    private static List<String> imports(NatsAccount account, List<OneWayLink> links) {
+        Stream<String> streams =
+                account.imports().stream().map(imported -> source("stream", imported.account(), imported.subject()));
+        Stream<String> services = links.stream()
+                .filter(link -> link.from().equals(account.name()))
+                .map(link -> source("service", link.relay(), link.subject()));
+        return Stream.concat(streams, services).toList();
+    }
+
+    /**
+     * Writes the account in the middle of a link. An answer comes back to a subject below {@code _R_.} in it, from which
+     * the server would pass it on to the publisher's reply subject; the mapping diverts it.
+     */
+    private void relay(OneWayLink link) {
+        line("  " + ConfigQuoting.quoted(link.relay()) + ": {");
+        line("    mappings: { \"_R_.>\": \"discarded.>\" }");
+        list("exports", List.of(serviceExport(link.subject(), link.from())));
+        list(
+                "imports",
+                List.of(source("service", link.to(), link.targetSubject()) + ", to: "
+                        + ConfigQuoting.quoted(link.subject())));
+        line("  }");
+    }
+
+    /** Returns an export whose reply subjects are soon forgotten: by default, each takes memory for 2 minutes. */
+    private static String serviceExport(String subject, String importer) {
+        return "service: " + ConfigQuoting.quoted(subject) + ", accounts: " + quotedList(List.of(importer))
+                + ", response_threshold: \"10ms\"";
+    }
+
+    private static String source(String kind, String account, String subject) {
+        return kind + ": { account: " + ConfigQuoting.quoted(account) + ", subject: " + ConfigQuoting.quoted(subject)
+                + " }";
+    }
+
+    private void list(String name, List<String> entries) {
+        if (!entries.isEmpty()) {
+            line("    " + name + ": [");
+            entries.forEach(entry -> line("      { " + entry + " }"));
             line("    ]");
         }
     }

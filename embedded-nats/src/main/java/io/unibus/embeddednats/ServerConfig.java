@@ -18,6 +18,7 @@ public final class ServerConfig {
     private final Optional<Path> storeDirectory;
     private final Optional<ClusterConfig> cluster;
     private final List<NatsAccount> accounts;
+    private final List<OneWayLink> links;
     private final Optional<String> systemAccount;
     private final Optional<String> noAuthUser;
     private final Optional<AuthCallout> authCallout;
@@ -32,6 +33,7 @@ public final class ServerConfig {
         storeDirectory = builder.storeDirectory;
         cluster = builder.cluster;
         accounts = List.copyOf(builder.accounts);
+        links = List.copyOf(builder.links);
         systemAccount = builder.systemAccount;
         noAuthUser = builder.noAuthUser;
         authCallout = builder.authCallout;
@@ -76,6 +78,10 @@ public final class ServerConfig {
         return accounts;
     }
 
+    List<OneWayLink> links() {
+        return links;
+    }
+
     Optional<String> systemAccount() {
         return systemAccount;
     }
@@ -107,6 +113,7 @@ public final class ServerConfig {
         private Optional<Path> storeDirectory = Optional.empty();
         private Optional<ClusterConfig> cluster = Optional.empty();
         private final List<NatsAccount> accounts = new ArrayList<>();
+        private final List<OneWayLink> links = new ArrayList<>();
         private Optional<String> systemAccount = Optional.empty();
         private Optional<String> noAuthUser = Optional.empty();
         private Optional<AuthCallout> authCallout = Optional.empty();
@@ -179,6 +186,12 @@ public final class ServerConfig {
             return this;
         }
 
+        /** Links two accounts, which adds the account {@code <from>_TO_<to>}. All servers of a cluster need the link. */
+        public Builder link(OneWayLink link) {
+            links.add(link);
+            return this;
+        }
+
         /**
          * Sets the system account, whose users receive the server's events and may send it requests. It must be one of
          * the added accounts.
@@ -226,6 +239,11 @@ public final class ServerConfig {
                 }
             }
             accounts.forEach(account -> account.imports().forEach(imported -> requireExport(account, imported)));
+            for (OneWayLink link : links) {
+                require(names.contains(link.from()), "there is no account " + link.from());
+                require(names.contains(link.to()), "there is no account " + link.to());
+                require(names.add(link.relay()), "there are two accounts " + link.relay());
+            }
             systemAccount.ifPresent(name -> require(names.contains(name), "there is no system account " + name));
             noAuthUser.ifPresent(name -> require(users.contains(name), "there is no user " + name));
             authCallout.ifPresent(callout -> {

@@ -9,6 +9,10 @@ package io.unibus.embeddednats;
  */
 public record SharedSubject(String subject, String account) {
     public SharedSubject {
+        requireSubject(subject);
+    }
+
+    static void requireSubject(String subject) {
         ConfigQuoting.requirePlain("subject", subject);
         if (subject.contains(" ")) {
             throw new IllegalArgumentException("a subject has no spaces: " + subject);

@@ -96,6 +96,9 @@ class ServerConfigTest {
                         .account(account)
                         .account(new NatsAccount("B", false, List.of()).importing("s.>", "A")),
                 "A does not export to it");
+        refuses(
+                ServerConfig.builder("n").account(account).link(new OneWayLink("A", "s.>", "B", "t.>")),
+                "no account B");
         refuses(ServerConfig.builder("n").systemAccount("SYS"), "no system account SYS");
         refuses(ServerConfig.builder("n").noAuthUser("x"), "no user x");
         refuses(

@@ -2,9 +2,11 @@ package io.unibus.node;
 
 import dagger.Module;
 import dagger.Provides;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.StoreSize;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.history.HistorySubjects;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.store.Store;
 import io.unibus.store.jetstream.JetStreamStore;
@@ -43,12 +45,19 @@ final class StoreModule {
             LongSupplier nanoTime) {
         return RoomHistories.over(
                 account,
+                () -> historySubjects(cluster),
                 store,
                 () -> cluster.map(ClusterKeeper::replicas).orElse(1),
-                () -> cluster.map(ClusterKeeper::isLeading).orElse(true),
+                () -> config.cluster().isEmpty() || cluster.orElseThrow().isLeading(),
                 Math.min(config.historyMaxBytes(), diskShare(config)),
                 config.opTimeout(),
                 nanoTime);
+    }
+
+    private static HistorySubjects historySubjects(Optional<ClusterKeeper> cluster) {
+        boolean allNodesHaveLink = cluster.map(keeper -> keeper.recordGate().mayWrite(RecordKind.ONE_WAY_HISTORIES))
+                .orElse(true);
+        return allNodesHaveLink ? HistorySubjects.ONE_WAY : HistorySubjects.DIRECT;
     }
 
     /**

@@ -2,14 +2,20 @@ package io.unibus.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Connection;
+import io.nats.client.Nats;
 import io.unibus.client.BusRoom;
 import io.unibus.client.From;
 import io.unibus.client.MessageHistory;
 import io.unibus.client.RoomMessage;
 import io.unibus.client.RoomSecret;
 import io.unibus.client.UnibusClient;
+import io.unibus.node.bus.keys.BusKeys;
+import io.unibus.node.bus.keys.ClusterKey;
+import io.unibus.node.bus.keys.KeyLogin;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
@@ -144,6 +150,33 @@ final class ReleasedDataIT {
 
             assertThat(read).hasSize(5).isEqualTo(stored);
             assertThat(unread.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(stored.get(3));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.1, sqlite", "0.1, kv"})
+    @SuppressWarnings("try") // closing a connection can be interrupted
+    void historyIsConvertedAndGoesOn(String version, String store) throws Exception {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        BusKeys keys = BusKeys.user(ClusterKey.loadExisting(fixture.dataDir().resolve("cluster.key")), "HISTORY");
+
+        try (TestNode node = fixture.startNode();
+                Connection account = Nats.connect(node.bus(), new KeyLogin(keys));
+                UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+            long deadline = System.nanoTime() + PATIENCE.toNanos();
+            while (!account.jetStreamManagement()
+                    .getStreamNames(BusSubjects.ALL_WRITTEN)
+                    .isEmpty()) {
+                assertThat(System.nanoTime()).as("converted in time").isLessThan(deadline);
+                Thread.sleep(10);
+            }
+            BusRoom log = bob.room("team.log");
+
+            log.publish("after the upgrade").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+
+            try (MessageHistory history = log.history(From.beginning())) {
+                assertThat(history).extracting(RoomMessage::text).hasSize(6).endsWith("after the upgrade");
+            }
         }
     }
 

@@ -13,8 +13,11 @@ public record RecordKind(String name, int level) {
     /** The level of the records that every release since 0.1 reads. */
     public static final int FIRST_LEVEL = 1;
 
+    /** The streams of histories on subjects to which the servers of 0.1 pass no messages. */
+    public static final RecordKind ONE_WAY_HISTORIES = new RecordKind("protected histories", 2);
+
     /** All kinds above the first level that this release reads. */
-    public static final List<RecordKind> KNOWN = List.of();
+    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES);
 
     /** Returns the record level of a node that reads the given kinds. */
     public static int levelOf(List<RecordKind> kinds) {

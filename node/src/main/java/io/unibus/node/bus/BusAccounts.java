@@ -2,9 +2,11 @@ package io.unibus.node.bus;
 
 import io.unibus.embeddednats.NatsAccount;
 import io.unibus.embeddednats.NatsUser;
+import io.unibus.embeddednats.OneWayLink;
 import io.unibus.embeddednats.Secret;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.login.AuthRequest;
+import io.unibus.node.history.HistorySubjects;
 import io.unibus.protocol.BusSubjects;
 import java.util.List;
 import java.util.OptionalInt;
@@ -16,14 +18,19 @@ import java.util.OptionalInt;
  * CONTROL} and {@code HISTORY}.
  *
  * <p>{@code BUS} has no JetStream: there, a client that may read a stream could make the server publish messages on any
- * subject. Messages that peers publish on {@code _W.>} are exported to {@code HISTORY}. Peers import the stored
- * messages on {@code _L.>} from there, and the hints of nodes on {@code _N.>} from {@code CONTROL}, which gets their requests on {@code _G.*}.
+ * subject. Messages that peers publish on {@code _W.>} reach {@code HISTORY} in {@link HistorySubjects two ways}. Peers
+ * import the stored messages on {@code _L.>} from there, and the hints of nodes on {@code _N.>} from {@code CONTROL},
+ * which gets their requests on {@code _G.*}.
  */
 final class BusAccounts {
     static final String SYS = "SYS";
     static final String CONTROL = "CONTROL";
     static final String HISTORY = "HISTORY";
     static final String PEERS = "BUS";
+
+    /** Takes the messages of peers to the streams. Every server has it, beside the accounts. */
+    static final OneWayLink TO_HISTORIES = new OneWayLink(
+            PEERS, BusSubjects.ALL_WRITTEN, HISTORY, HistorySubjects.ONE_WAY.of(BusSubjects.ALL_WRITTEN));
 
     /** Limits the connections of peers to all servers of the cluster together; a single server accepts 65,536. */
     private static final int MOST_PEERS = 30_000;

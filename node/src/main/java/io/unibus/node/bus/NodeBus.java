@@ -191,6 +191,7 @@ public final class NodeBus implements AutoCloseable {
         ClusterAuthority.Leaf certificate = routeCertificate(key).orElseThrow();
         ServerConfig.Builder server = ServerConfig.builder(config.name()).cluster(clusterOf(key, cluster, certificate));
         BusAccounts.withoutStreams(sys, control, history).forEach(server::account);
+        server.link(BusAccounts.TO_HISTORIES);
         try {
             RouteMeeting begun = new RouteMeeting(
                     NatsServer.builder(
@@ -411,7 +412,8 @@ public final class NodeBus implements AutoCloseable {
         config.cluster().ifPresent(cluster -> builder.cluster(clusterOf(key, cluster, certificate.orElseThrow())));
         tls.present().map(NodeBus::clientTls).ifPresent(builder::clientTls);
         BusAccounts.of(sys, control, history).forEach(builder::account);
-        return builder.clients(config.nats())
+        return builder.link(BusAccounts.TO_HISTORIES)
+                .clients(config.nats())
                 .jetStream(config.dataDir().resolve("jetstream"))
                 .maxSubscriptions(MOST_SUBSCRIPTIONS)
                 .systemAccount(BusAccounts.SYS)

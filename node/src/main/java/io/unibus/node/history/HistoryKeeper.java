@@ -17,13 +17,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles the streams of histories with the rooms in the store: creates missing streams, raises their replicas to
- * those of the buckets, and deletes the streams of deleted rooms. Thread-safe; started once, closed by whoever started
+ * those of the buckets, converts those of 0.1, and deletes the streams of deleted rooms. Thread-safe; started once, closed by whoever started
  * it.
  *
  * <p>The node that creates a room creates its stream at once; this class retries what failed. A stream is deleted only
@@ -39,6 +40,7 @@ final class HistoryKeeper implements AutoCloseable {
 
     private final Store store;
     private final HistoryStreams streams;
+    private final Supplier<HistorySubjects> subjects;
     private final IntSupplier replicas;
     private final BooleanSupplier leads;
     private final DaemonWorker worker = new DaemonWorker("history-keeper");
@@ -48,12 +50,19 @@ final class HistoryKeeper implements AutoCloseable {
     private boolean mayHaveStreams = true;
 
     /**
+     * @param subjects the subjects that streams can have now
      * @param replicas the present number of replicas of the buckets
-     * @param leads whether this node is the one of the cluster that changes the number of replicas
+     * @param leads whether this node is the one of the cluster that changes existing streams
      */
-    HistoryKeeper(Store store, HistoryStreams streams, IntSupplier replicas, BooleanSupplier leads) {
+    HistoryKeeper(
+            Store store,
+            HistoryStreams streams,
+            Supplier<HistorySubjects> subjects,
+            IntSupplier replicas,
+            BooleanSupplier leads) {
         this.store = store;
         this.streams = streams;
+        this.subjects = subjects;
         this.replicas = replicas;
         this.leads = leads;
     }
@@ -97,6 +106,7 @@ final class HistoryKeeper implements AutoCloseable {
                 deleteStreamsOfDeletedRooms(present, rooms);
                 List<String> failures = createMissing(present, rooms);
                 failures.addAll(raiseReplicas());
+                failures.addAll(convertSubjects(rooms));
                 if (!failures.isEmpty()) {
                     throw new HistoryUnavailableException(failures.size()
                             + " streams are not as they should be; the first error: " + failures.get(0));
@@ -191,6 +201,26 @@ final class HistoryKeeper implements AutoCloseable {
                     log.info("changed {} from {} to {} replicas", stream.getKey(), stream.getValue(), wanted);
                 } catch (HistoryUnavailableException e) {
                     failures.add(stream.getKey() + " keeps " + stream.getValue() + " replicas: " + e.getMessage());
+                }
+            }
+        }
+        return failures;
+    }
+
+    /** Converts streams in place. A message that is on its way then may get no receipt, and is sent again. */
+    private List<String> convertSubjects(List<Room> rooms) {
+        List<String> failures = new ArrayList<>();
+        if (subjects.get() == HistorySubjects.DIRECT || !leads.getAsBoolean()) {
+            return failures;
+        }
+        Set<String> direct = streams.directNames(LIST_LIMIT);
+        for (Room room : rooms) {
+            if (direct.contains(BusSubjects.historyStream(room.roomId()))) {
+                try {
+                    streams.makeOneWay(room.roomId(), CREATION_LIMIT);
+                    log.info("the history of room {} is protected now", room.roomId());
+                } catch (HistoryUnavailableException e) {
+                    failures.add("that of room " + room.roomId() + " cannot be converted: " + e.getMessage());
                 }
             }
         }

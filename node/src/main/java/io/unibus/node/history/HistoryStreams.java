@@ -34,6 +34,20 @@ interface HistoryStreams {
     void replicate(String stream, int replicas, Duration limit);
 
     /**
+     * Gives the stream of a room {@link HistorySubjects#ONE_WAY}, and changes nothing else.
+     *
+     * @throws HistoryUnavailableException when it could not be changed
+     */
+    void makeOneWay(RoomId room, Duration limit);
+
+    /**
+     * Returns the names of the streams that have {@link HistorySubjects#DIRECT}.
+     *
+     * @throws HistoryUnavailableException when the servers do not answer within the limit
+     */
+    Set<String> directNames(Duration limit);
+
+    /**
      * Deletes a stream with all its messages, if it exists.
      *
      * @throws HistoryUnavailableException when the outcome is not known within the limit

@@ -6,7 +6,6 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.DiscardPolicy;
-import io.nats.client.api.Republish;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,29 +51,23 @@ final class JetStreamHistory implements HistoryStreams {
     private static final int STREAM_NOT_FOUND = 10059;
 
     private final ConnectionSource connections;
+    private final Supplier<HistorySubjects> subjects;
     private final LongSupplier nanoTime;
     private final DirectGets gets;
 
-    JetStreamHistory(ConnectionSource connections, LongSupplier nanoTime) {
+    /** @param subjects returns the subjects for a new stream */
+    JetStreamHistory(ConnectionSource connections, Supplier<HistorySubjects> subjects, LongSupplier nanoTime) {
         this.connections = connections;
+        this.subjects = subjects;
         this.nanoTime = nanoTime;
         this.gets = new DirectGets(connections, nanoTime);
     }
 
-    /**
-     * Returns the configuration of a room's stream.
-     *
-     * <p>It acknowledges nothing ({@code no_ack}): an acknowledgement goes to the reply subject of the message, and a
-     * publisher could set that to {@code _W.} or {@code _L.} of another room, and so publish there.
-     */
-    static StreamConfiguration configuration(RoomId room, HistoryPolicy policy, long first, int replicas) {
-        return StreamConfiguration.builder()
+    /** Returns the configuration of a room's stream. It acknowledges nothing: the republished message is the receipt. */
+    StreamConfiguration configuration(RoomId room, HistoryPolicy policy, long first, int replicas) {
+        return subjects.get()
+                .applyTo(StreamConfiguration.builder(), room)
                 .name(BusSubjects.historyStream(room))
-                .subjects(BusSubjects.written(room))
-                .republish(Republish.builder()
-                        .source(BusSubjects.written(room))
-                        .destination(BusSubjects.logged(room))
-                        .build())
                 .retentionPolicy(RetentionPolicy.Limits)
                 .storageType(StorageType.File)
                 .discardPolicy(DiscardPolicy.Old)
@@ -122,6 +116,23 @@ final class JetStreamHistory implements HistoryStreams {
             return management.updateStream(
                     StreamConfiguration.builder(present).replicas(replicas).build());
         });
+    }
+
+    @Override
+    public void makeOneWay(RoomId room, Duration limit) {
+        retry(limit, management -> {
+            StreamConfiguration present =
+                    management.getStreamInfo(BusSubjects.historyStream(room)).getConfiguration();
+            return management.updateStream(HistorySubjects.ONE_WAY
+                    .applyTo(StreamConfiguration.builder(present), room)
+                    .build());
+        });
+    }
+
+    @Override
+    public Set<String> directNames(Duration limit) {
+        String subject = HistorySubjects.DIRECT.of(BusSubjects.ALL_WRITTEN);
+        return retry(limit, management -> new HashSet<>(management.getStreamNames(subject)));
     }
 
     @Override

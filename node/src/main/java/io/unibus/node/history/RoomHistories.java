@@ -35,6 +35,7 @@ public final class RoomHistories implements AutoCloseable {
     RoomHistories(
             Store store,
             HistoryStreams streams,
+            Supplier<HistorySubjects> subjects,
             IntSupplier replicas,
             BooleanSupplier leads,
             long mostBytes,
@@ -42,7 +43,7 @@ public final class RoomHistories implements AutoCloseable {
             LongSupplier nanoTime) {
         this.store = store;
         this.budget = new HistoryBudget(store, replicas, mostBytes);
-        this.keeper = new HistoryKeeper(store, streams, replicas, leads);
+        this.keeper = new HistoryKeeper(store, streams, subjects, replicas, leads);
         this.reader = new HistoryReader(streams, nanoTime, opTimeout.dividedBy(READING_DIVISOR));
         this.opTimeout = opTimeout;
     }
@@ -51,20 +52,22 @@ public final class RoomHistories implements AutoCloseable {
      * Creates the histories of a node. Call {@link #start} to begin.
      *
      * @param connections leads to the account {@code HISTORY}
+     * @param subjects the subjects that streams can have now
      * @param replicas the present number of replicas of the store
-     * @param leads whether this node is the one of its cluster that changes the number of replicas
+     * @param leads whether this node is the one of its cluster that changes existing streams
      * @param mostBytes the limit for the sum of the {@code max_bytes} of all rooms
      */
     public static RoomHistories over(
             ConnectionSource connections,
+            Supplier<HistorySubjects> subjects,
             Store store,
             IntSupplier replicas,
             BooleanSupplier leads,
             long mostBytes,
             Duration opTimeout,
             LongSupplier nanoTime) {
-        return new RoomHistories(
-                store, new JetStreamHistory(connections, nanoTime), replicas, leads, mostBytes, opTimeout, nanoTime);
+        HistoryStreams streams = new JetStreamHistory(connections, subjects, nanoTime);
+        return new RoomHistories(store, streams, subjects, replicas, leads, mostBytes, opTimeout, nanoTime);
     }
 
     /** Begins to create missing streams, and to raise the number of replicas of existing ones. */

@@ -40,7 +40,8 @@ final class TransferStreams {
 
     TransferStreams(ConnectionSource account) {
         this.account = account;
-        this.streams = new JetStreamHistory(account, System::nanoTime);
+        // Every cluster can feed these subjects. Its keeper converts them, if it can, once the room exists.
+        this.streams = new JetStreamHistory(account, () -> HistorySubjects.DIRECT, System::nanoTime);
         this.reader = new HistoryReader(streams, System::nanoTime, PATIENCE);
     }
 
@@ -182,7 +183,7 @@ final class TransferStreams {
         for (int count = replicas; count > replicas / 2; count--) {
             StreamRestore restore = new StreamRestore(
                     account.connection(),
-                    JetStreamHistory.configuration(history.room(), history.policy(), first, count),
+                    streams.configuration(history.room(), history.policy(), first, count),
                     PATIENCE);
             StreamRestore.Outcome outcome =
                     explaining(failureOf(history.room()), () -> restore.run(history, head, messages));

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * A client that sends the lines of the NATS protocol itself, so that a test sees the server's answer to each of them,
@@ -44,11 +45,17 @@ final class RawBusClient implements AutoCloseable {
     }
 
     private static RawBusClient begin(String bus, Identity identity, String moreFields) throws IOException {
+        return begin(bus, identity.endpoint().nkey(), identity::sign, moreFields);
+    }
+
+    /** Connects and sends a login with any key, without waiting for the answer. */
+    static RawBusClient begin(String bus, String nkey, UnaryOperator<byte[]> signer, String moreFields)
+            throws IOException {
         RawBusClient client = new RawBusClient(bus);
         byte[] nonce = client.info.requiredString("nonce").getBytes(StandardCharsets.US_ASCII);
-        String signature = Base64.getUrlEncoder().withoutPadding().encodeToString(identity.sign(nonce));
-        client.send("CONNECT {\"verbose\":false,\"headers\":true," + moreFields + "\"nkey\":\""
-                + identity.endpoint().nkey() + "\",\"sig\":\"" + signature + "\"}");
+        String signature = Base64.getUrlEncoder().withoutPadding().encodeToString(signer.apply(nonce));
+        client.send("CONNECT {\"verbose\":false,\"headers\":true," + moreFields + "\"nkey\":\"" + nkey + "\",\"sig\":\""
+                + signature + "\"}");
         client.send("PING");
         return client;
     }
@@ -76,7 +83,7 @@ final class RawBusClient implements AutoCloseable {
         return new ConnectionId(info.requiredString("server_id"), info.requiredLong("client_id"));
     }
 
-    /** Returns the errors with which the server answers a line; messages are ignored. */
+    /** Returns the errors with which the server answers a line, of one byte a character; messages are ignored. */
     List<String> say(String line) throws IOException {
         send(line);
         send("PING");
@@ -84,7 +91,7 @@ final class RawBusClient implements AutoCloseable {
     }
 
     private void send(String line) throws IOException {
-        out.write((line + "\r\n").getBytes(StandardCharsets.UTF_8));
+        out.write((line + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
         out.flush();
     }
 

@@ -228,7 +228,8 @@ final class RoomHistoryIT {
                 assertThat(read(alice, room, "?after=" + i))
                         .extracting(Read::text)
                         .containsExactlyElementsOf(
-                                List.of("bad", "bad", "bad", "good").subList(i, 4));
+                                // The server makes a block of less than three bytes a part of the payload.
+                                List.of("bad", "bad", "\u0001\u0002bad", "good").subList(i, 4));
             }
             String forged = "NATS/1.0\r\nNats-Sequence: 999\r\nNats-Time-Stamp: 1999\r\nNats-Stream: x\r\n\r\n";
             raw.say("HPUB " + BusSubjects.written(room.roomId()) + " " + forged.length() + " " + (forged.length() + 3)

@@ -21,6 +21,9 @@ final class FakeHistoryStreams implements HistoryStreams {
     private final List<HistoryRecord> records = new CopyOnWriteArrayList<>();
     private final List<Integer> asked = new CopyOnWriteArrayList<>();
 
+    /** The streams that have the subjects of 0.1. */
+    final Set<String> direct = ConcurrentHashMap.newKeySet();
+
     /** The number of servers that can hold a replica. */
     volatile int servers = 3;
 
@@ -75,6 +78,21 @@ final class FakeHistoryStreams implements HistoryStreams {
     public void replicate(String stream, int count, Duration limit) {
         requireAnswer();
         replicas.put(stream, count);
+    }
+
+    @Override
+    public void makeOneWay(RoomId room, Duration limit) {
+        requireAnswer();
+        if (tooLarge.contains(BusSubjects.historyStream(room))) {
+            throw new HistoryUnavailableException("insufficient storage resources available");
+        }
+        direct.remove(BusSubjects.historyStream(room));
+    }
+
+    @Override
+    public Set<String> directNames(Duration limit) {
+        requireAnswer();
+        return Set.copyOf(direct);
     }
 
     @Override

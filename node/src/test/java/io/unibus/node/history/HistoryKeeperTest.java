@@ -39,7 +39,8 @@ final class HistoryKeeperTest {
     private final FakeHistoryStreams streams = new FakeHistoryStreams();
     private final AtomicInteger replicas = new AtomicInteger(3);
     private volatile boolean leads = true;
-    private final HistoryKeeper keeper = new HistoryKeeper(store, streams, replicas::get, () -> leads);
+    private volatile HistorySubjects subjects = HistorySubjects.ONE_WAY;
+    private final HistoryKeeper keeper = new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads);
 
     @AfterEach
     void end() {
@@ -117,10 +118,31 @@ final class HistoryKeeperTest {
     }
 
     @Test
+    void streamsAreConvertedOnceAllNodesCanFeedThemAndEachOnItsOwn() throws Exception {
+        for (String id : List.of("a", "b", "c")) {
+            keeper.created(room(id, MEBIBYTE), MEBIBYTE, LIMIT);
+            streams.direct.add("ROOM_" + id);
+        }
+        streams.tooLarge = Set.of("ROOM_b");
+        subjects = HistorySubjects.DIRECT;
+        for (String id : List.of("d", "e")) { // the second proves that the pass before it is over
+            room(id, MEBIBYTE);
+            keeper.deleted();
+            await(() -> streams.names(LIMIT).contains("ROOM_" + id));
+        }
+        assertThat(streams.direct).hasSize(3);
+
+        subjects = HistorySubjects.ONE_WAY;
+        keeper.start();
+
+        await(() -> streams.direct.equals(Set.of("ROOM_b")));
+    }
+
+    @Test
     void streamsOfUnknownRoomsStay() throws Exception {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
         FakeHistoryStreams same = streams;
-        HistoryKeeper other = new HistoryKeeper(new MemoryStore(), same, () -> 1, () -> true);
+        HistoryKeeper other = new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true);
         other.start();
         other.close();
         assertThat(same.replicas(LIMIT)).containsOnlyKeys("ROOM_a");

@@ -13,6 +13,13 @@ public final class TestHistories {
 
     static RoomHistories of(Store store, FakeHistoryStreams streams) {
         return new RoomHistories(
-                store, streams, () -> 1, () -> true, 1L << 40, Duration.ofSeconds(2), System::nanoTime);
+                store,
+                streams,
+                () -> HistorySubjects.ONE_WAY,
+                () -> 1,
+                () -> true,
+                1L << 40,
+                Duration.ofSeconds(2),
+                System::nanoTime);
     }
 }
