@@ -256,11 +256,11 @@ public sealed interface Rejection {
 
         @Override
         public String detail() {
-            String excess = " would come to " + needed + ", but the node's " + option + " is " + limit;
-            return successor
-                            .map(owner -> "The room would pass to " + owner + ", whose inherited rooms" + excess
-                                    + ": delete the room instead")
-                            .orElse("With this room, yours" + excess + ": delete some of them")
+            String excess = successor
+                    .map(owner -> "this room would pass to " + owner + ", who would need " + needed
+                            + " for inherited rooms: delete the room instead")
+                    .orElse("with this room you would need " + needed + ": delete some of your rooms");
+            return "The node's " + option + " is " + limit + ", and " + excess
                     + ", or ask the operator to raise the limit.";
         }
     }

@@ -59,7 +59,7 @@ class UserLimitsTest {
         RoomId first = valueOf(create(alice, PLAIN)).roomId();
         valueOf(create(alice, PLAIN));
 
-        assertThat(refusal(create(alice, PLAIN)).detail()).contains("come to 3", "--user-max-rooms is 2");
+        assertThat(refusal(create(alice, PLAIN)).detail()).contains("would need 3", "--user-max-rooms is 2");
         valueOf(create(bob, PLAIN));
         valueOf(control.deleteRoom(as(alice), first));
         valueOf(create(alice, PLAIN));
