@@ -1292,6 +1292,7 @@ components:
         cluster: { $ref: "#/components/schemas/Cluster" }
         bus_auth: { type: string, enum: ["off", soft, enforce] }
         tls: { $ref: "#/components/schemas/StatusTls" }
+        backup: { $ref: "#/components/schemas/StatusBackup", x-api-level: 2 }
         denials:
           type: array
           description: |
@@ -1342,6 +1343,16 @@ components:
           description: Logins that wait for an answer of the store; with bus-auth `enforce`.
         pid: { type: integer, minimum: 1 }
         monitoring: { type: string, format: uri }
+    StatusBackup:
+      type: object
+      description: Missing without `--backup-dir`.
+      additionalProperties: false
+      required: [directory, every_seconds]
+      properties:
+        directory: { type: string }
+        every_seconds: { type: integer, format: int64, minimum: 1 }
+        age_seconds: { type: integer, format: int64, minimum: 0, description: Of the last verified backup; missing if there is none. }
+        problem: { type: string, description: Why the last attempt failed. }
     StatusTls:
       type: object
       description: The certificate of the HTTP listener and the bus; missing with `--tls off`.

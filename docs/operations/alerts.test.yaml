@@ -33,3 +33,18 @@ tests:
             exp_annotations:
               summary: "a is not ready"
               description: "GET /readyz shows the failing check, and the log the reason."
+  - name: a backup that is overdue is told
+    interval: 1m
+    input_series:
+      - { series: 'unibus_backup_age_seconds{instance="late"}', values: "25260+60x40" }
+      - { series: 'unibus_backup_age_seconds{instance="slow"}', values: "21600+60x40" }
+      - { series: 'unibus_backup_interval_seconds{instance="late"}', values: "21600x40" }
+      - { series: 'unibus_backup_interval_seconds{instance="slow"}', values: "21600x40" }
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: UnibusBackupOld
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: late }
+            exp_annotations:
+              summary: "The backup of late is overdue"
+              description: "`unibus status` shows the age of the last good one, and why the last attempt failed."

@@ -42,3 +42,10 @@ groups:
         annotations:
           summary: "nats-server of {{ $labels.instance }} keeps ending"
           description: "The node log has the last lines of nats-server."
+      - alert: UnibusBackupOld
+        expr: unibus_backup_age_seconds > unibus_backup_interval_seconds + 3600
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The backup of {{ $labels.instance }} is overdue"
+          description: "`unibus status` shows the age of the last good one, and why the last attempt failed."

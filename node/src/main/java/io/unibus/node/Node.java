@@ -126,6 +126,10 @@ public final class Node {
         NodeTls tls = components.tls();
         shutdown.add("certificate", STEP_LIMIT, tls::close);
         tls.watch(this::onCertificateRenewed);
+        components.backups().ifPresent(backups -> {
+            shutdown.add("backups", STEP_LIMIT, backups::close);
+            backups.start();
+        });
         log.info("{}", times);
         ServiceManager.notifyReady();
         return String.format(

@@ -4,6 +4,7 @@ import dagger.BindsInstance;
 import dagger.Component;
 import io.unibus.embeddednats.StateListener;
 import io.unibus.node.audit.AuditLog;
+import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.cluster.NodeDirectory;
@@ -27,6 +28,7 @@ import javax.inject.Singleton;
             StoreModule.class,
             ClusterModule.class,
             ControlModule.class,
+            BackupModule.class,
             HttpModule.class
         })
 interface NodeComponent {
@@ -41,6 +43,8 @@ interface NodeComponent {
     Store store();
 
     RoomHistories histories();
+
+    Optional<BackupKeeper> backups();
 
     AuditLog auditLog();
 

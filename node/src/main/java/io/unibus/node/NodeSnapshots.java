@@ -3,7 +3,6 @@ package io.unibus.node;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
-import io.unibus.store.snapshot.Integrity;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotHistory;
@@ -13,13 +12,12 @@ import io.unibus.store.sqlite.SqliteLibrary;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.inject.Inject;
 
 /** Takes whole snapshots of a running node, with the histories of its rooms, in bounded memory. Thread-safe. */
-public final class NodeSnapshots {
+final class NodeSnapshots {
     private final NodeConfig config;
     private final NodeBus bus;
 
@@ -35,7 +33,7 @@ public final class NodeSnapshots {
      * @param progress may throw to end the work
      * @throws io.unibus.store.errors.StoreException when the records or a history cannot be read now
      */
-    public SnapshotSummary write(OutputStream out, ProgressListener progress) throws IOException {
+    SnapshotSummary write(OutputStream out, ProgressListener progress) throws IOException {
         try (HistorySnapshot histories = HistorySnapshot.take(() -> Optional.of(HistoryAccount.of(bus)))) {
             return readRecords(records -> {
                 try {
@@ -54,20 +52,9 @@ public final class NodeSnapshots {
         }
     }
 
-    /**
-     * Reads a whole file that {@link #write} has filled, and returns what it holds.
-     *
-     * @throws io.unibus.store.snapshot.SnapshotException when it is incomplete, changed or inconsistent
-     */
-    public static SnapshotSummary verify(Path file, ProgressListener progress) {
-        try (SnapshotFile snapshot = SnapshotFile.open(file, SnapshotFile.Coding.PLAIN, progress)) {
-            Integrity.require(snapshot);
-            return snapshot.summary();
-        }
-    }
-
     private <T> T readRecords(Function<SnapshotSource, T> work) {
         if (config.store() == StoreKind.KV) {
+            SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
             SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
             return SnapshotStores.readCluster(bus.controlConnection(), work);
         }

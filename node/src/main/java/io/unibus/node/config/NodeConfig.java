@@ -23,6 +23,7 @@ import org.slf4j.event.Level;
  * @param maxStaleness how old a quorum's confirmation may be when a decision is based on it; with zero each decision
  *     asks for its own
  * @param historyMaxBytes the limit on the size of all rooms' histories together
+ * @param backup empty when the node makes no backups
  * @param jsonLog whether each line of the log is a JSON object
  * @param featureStates the effective state of each flag
  */
@@ -46,6 +47,7 @@ public record NodeConfig(
         Duration maxStaleness,
         long historyMaxBytes,
         UserLimits userLimits,
+        Optional<BackupConfig> backup,
         DebugMode natsDebug,
         Level logLevel,
         boolean jsonLog,

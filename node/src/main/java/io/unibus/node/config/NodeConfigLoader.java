@@ -3,6 +3,7 @@ package io.unibus.node.config;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.host.HostNames;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -20,6 +21,7 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.event.Level;
 
 /** Converts option values into a {@link NodeConfig}, and collects all problems instead of stopping at the first. */
@@ -84,6 +86,7 @@ public final class NodeConfigLoader {
                 option(NodeOption.AUTHZ_MAX_STALENESS, Duration.ofSeconds(2), NodeConfigLoader::durationOrZero),
                 option(NodeOption.HISTORY_MAX_BYTES, 10L << 30, ByteSize::parse),
                 userLimits(),
+                backup(),
                 debugMode(),
                 option(NodeOption.LOG_LEVEL, Level.INFO, NodeConfigLoader::logLevel),
                 option(NodeOption.LOG_FORMAT, false, NodeConfigLoader::isJson),
@@ -161,6 +164,19 @@ public final class NodeConfigLoader {
                 option,
                 OptionalLong.empty(),
                 text -> text.equals("unlimited") ? OptionalLong.empty() : OptionalLong.of(parse.applyAsLong(text)));
+    }
+
+    private Optional<BackupConfig> backup() {
+        Duration every = option(NodeOption.BACKUP_EVERY, Duration.ofHours(6), NodeConfigLoader::interval);
+        int keep = option(NodeOption.BACKUP_KEEP, 28, NodeConfigLoader::count);
+        if (values.get(NodeOption.BACKUP_DIR).isEmpty()) {
+            Stream.of(NodeOption.BACKUP_EVERY, NodeOption.BACKUP_KEEP)
+                    .flatMap(option -> values.get(option).stream())
+                    .forEach(given -> problem(given, "no backups are made without --backup-dir DIR: give that too"));
+            return Optional.empty();
+        }
+        Path directory = option(NodeOption.BACKUP_DIR, Path.of(""), Path::of);
+        return Optional.of(new BackupConfig(directory.toAbsolutePath().normalize(), every, keep));
     }
 
     private <T> T option(NodeOption option, T defaultValue, Function<String, T> parse) {
@@ -361,6 +377,13 @@ public final class NodeConfigLoader {
             throw new IllegalArgumentException("it must be a whole number from 1 to 999999999");
         }
         return Integer.parseInt(text);
+    }
+
+    private static Duration interval(String text) {
+        if (!text.matches("[1-9]\\d{0,5}[smhd]")) {
+            throw new IllegalArgumentException("it must be a time above zero, such as 90s, 30m, 6h or 1d");
+        }
+        return HistoryPolicy.parseAge(text);
     }
 
     private static Duration durationOrZero(String text) {

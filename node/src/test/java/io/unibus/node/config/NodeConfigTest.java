@@ -68,6 +68,34 @@ class NodeConfigTest {
     }
 
     @Test
+    void backupsNeedOnlyTheirDirectory() {
+        assertThat(load(NO_FLAGS, NO_ENVIRONMENT).backup()).isEmpty();
+        assertThat(load(Map.of(NodeOption.BACKUP_DIR, "/b"), NO_ENVIRONMENT).backup())
+                .contains(new BackupConfig(Path.of("/b"), Duration.ofHours(6), 28));
+        assertThat(load(
+                                Map.of(NodeOption.BACKUP_DIR, "/b", NodeOption.BACKUP_EVERY, "1d"),
+                                Map.of("UNIBUS_BACKUP_KEEP", "7"))
+                        .backup())
+                .contains(new BackupConfig(Path.of("/b"), Duration.ofDays(1), 7));
+        assertThat(refused(Map.of(NodeOption.BACKUP_EVERY, "1h"), NO_ENVIRONMENT)
+                        .problems())
+                .singleElement()
+                .asString()
+                .contains("without --backup-dir");
+        assertThat(refused(
+                                Map.of(
+                                        NodeOption.BACKUP_DIR,
+                                        "/b",
+                                        NodeOption.BACKUP_EVERY,
+                                        "0h",
+                                        NodeOption.BACKUP_KEEP,
+                                        "0"),
+                                NO_ENVIRONMENT)
+                        .problems())
+                .hasSize(2);
+    }
+
+    @Test
     void flagWinsOverEnvironmentAndThatOverTheFile() throws IOException {
         String file = file("http=127.0.0.1:1\nnats=127.0.0.1:1\nname=from-file\n");
         Map<String, String> environment = Map.of("UNIBUS_HTTP", "127.0.0.1:2", "UNIBUS_NATS", "127.0.0.1:2");

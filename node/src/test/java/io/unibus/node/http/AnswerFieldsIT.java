@@ -64,10 +64,10 @@ final class AnswerFieldsIT {
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES));
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** A node with the replicated store, which takes callers by name and counts them as denials. */
+    /** A node with the replicated store, which takes callers by name and counts them as denials. Its backups fail. */
     private static TestNode replicated;
 
-    /** A node with TLS, enforced logins and monitoring, whose status has further fields. */
+    /** A node with TLS, enforced logins, backups and monitoring, whose status has further fields. */
     private static TestNode enforcing;
 
     /** A server without a bus, which is never ready. */
@@ -78,11 +78,25 @@ final class AnswerFieldsIT {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        replicated =
-                TestNode.start(directory.resolve("a"), Map.of(NodeOption.STORE, "kv", NodeOption.BUS_AUTH, "soft"));
+        Path noDirectory = Files.createFile(directory.resolve("file"));
+        replicated = TestNode.start(
+                directory.resolve("a"),
+                Map.of(
+                        NodeOption.STORE,
+                        "kv",
+                        NodeOption.BUS_AUTH,
+                        "soft",
+                        NodeOption.BACKUP_DIR,
+                        noDirectory.toString()));
         enforcing = TestNode.start(
                 directory.resolve("b"),
-                Map.of(NodeOption.TLS, "auto", NodeOption.BUS_AUTH, "enforce"),
+                Map.of(
+                        NodeOption.TLS,
+                        "auto",
+                        NodeOption.BUS_AUTH,
+                        "enforce",
+                        NodeOption.BACKUP_DIR,
+                        directory.resolve("backups").toString()),
                 Map.of(DebugMode.VARIABLE, "1"));
         unready = new ServerParts(new MemoryStore(), directory).server(HttpLimits.DEFAULT);
         unready.start();

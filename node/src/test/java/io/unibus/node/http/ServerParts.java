@@ -74,6 +74,7 @@ public final class ServerParts {
                 Duration.ofSeconds(2),
                 10L << 30,
                 UserLimits.NONE,
+                Optional.empty(),
                 DebugMode.OFF,
                 Level.INFO,
                 false,
@@ -97,12 +98,22 @@ public final class ServerParts {
         NodeTls tls = new NodeTls(config, clock);
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
-        this.metrics = new HttpMetrics(info, bus, Optional.empty(), denials, readiness, store);
+        this.metrics = new HttpMetrics(info, bus, Optional.empty(), denials, readiness, store, Optional.empty());
         this.routes = new ApiRoutes(
                 control,
                 new CallerAuthenticator(control, denials, config, clock, System::nanoTime),
                 new NodeDirectory(config, () -> "nats://127.0.0.1:4222", Optional.empty()),
-                new OperatorRoutes(config, info, bus, tls, Optional.empty(), readiness, metrics, denials, store));
+                new OperatorRoutes(
+                        config,
+                        info,
+                        bus,
+                        tls,
+                        Optional.empty(),
+                        readiness,
+                        metrics,
+                        denials,
+                        store,
+                        Optional.empty()));
     }
 
     public HttpServer server(HttpLimits limits) {

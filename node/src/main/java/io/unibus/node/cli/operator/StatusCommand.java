@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +110,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         width.print(table, out());
         printLocation(asked, status);
         status.object("tls").ifPresent(this::printCertificate);
+        status.object("backup").ifPresent(this::printBackup);
         status.stringMap("checks").forEach((name, result) -> {
             if (!result.equals("ok")) {
                 printLine("not ok: " + name + ": " + result);
@@ -139,6 +141,14 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         printLine("TLS " + tls.requiredString("mode") + ", certificate until "
                 + tls.requiredInstant("certificate_expires_at"));
         tls.strings("problems").forEach(problem -> printLine("not ok: tls: " + problem));
+    }
+
+    private void printBackup(JsonObject backup) {
+        String last = backup.number("age_seconds")
+                .map(seconds -> "the last good one " + TableWidth.age(Duration.ofSeconds(seconds)))
+                .orElse("no good one yet");
+        printLine("Backups in " + backup.requiredString("directory") + ", " + last);
+        backup.string("problem").ifPresent(problem -> printLine("not ok: backup: " + problem));
     }
 
     private void printCluster(JsonObject cluster) {

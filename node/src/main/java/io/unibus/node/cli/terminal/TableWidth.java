@@ -57,7 +57,7 @@ public final class TableWidth {
     }
 
     /** Returns an age in its largest unit, like {@code 3h ago}. */
-    static String age(Duration age) {
+    public static String age(Duration age) {
         if (age.toDays() >= 2) {
             return age.toDays() + "d ago";
         }

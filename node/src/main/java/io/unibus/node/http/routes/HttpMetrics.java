@@ -10,6 +10,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.unibus.bootstrap.health.ClusterState;
+import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.bus.system.ServerStatistics;
 import io.unibus.node.cluster.ClusterKeeper;
@@ -54,7 +55,8 @@ public final class HttpMetrics {
             Optional<ClusterKeeper> cluster,
             DenialCounter denials,
             ReadinessCheck readiness,
-            Store store) {
+            Store store,
+            Optional<BackupKeeper> backups) {
         this.bus = bus;
         gauge(
                 "unibus_ready",
@@ -72,6 +74,7 @@ public final class HttpMetrics {
                 .help("Requests denied because no quorum confirmed the node's data in time.")
                 .register(registry);
         cluster.ifPresent(this::watch);
+        backups.ifPresent(this::watchBackups);
         if (bus.waitingLogins().isPresent()) {
             watchLogins(bus);
         }
@@ -179,6 +182,15 @@ public final class HttpMetrics {
                 "unibus_bus_logins_waiting",
                 "Logins to the bus that wait until the store answers.",
                 () -> bus.waitingLogins().orElse(0));
+    }
+
+    private void watchBackups(BackupKeeper backups) {
+        gauge(
+                "unibus_backup_age_seconds",
+                "Time since the last verified backup began; +Inf while there is none.",
+                () -> backups.state().age().map(age -> (double) age.toSeconds()).orElse(Double.POSITIVE_INFINITY));
+        gauge("unibus_backup_interval_seconds", "Time between backups, as in --backup-every.", () ->
+                (double) backups.state().config().every().toSeconds());
     }
 
     private void watch(ClusterKeeper cluster) {

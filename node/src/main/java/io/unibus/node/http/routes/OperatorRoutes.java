@@ -3,6 +3,7 @@ package io.unibus.node.http.routes;
 import io.undertow.util.StatusCodes;
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.bootstrap.health.Heartbeat;
+import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
@@ -40,6 +41,7 @@ public final class OperatorRoutes {
     private final HttpMetrics metrics;
     private final DenialCounter denials;
     private final Store store;
+    private final Optional<BackupKeeper> backups;
 
     @Inject
     public OperatorRoutes(
@@ -51,7 +53,9 @@ public final class OperatorRoutes {
             ReadinessCheck readiness,
             HttpMetrics metrics,
             DenialCounter denials,
-            Store store) {
+            Store store,
+            Optional<BackupKeeper> backups) {
+        this.backups = backups;
         this.store = store;
         this.config = config;
         this.denials = denials;
@@ -113,6 +117,9 @@ public final class OperatorRoutes {
             cluster.ifPresent(keeper -> json.object("cluster", fields -> writeCluster(keeper, fields)));
             json.field("bus_auth", config.busAuth().toString());
             tls.report().ifPresent(shown -> json.object("tls", fields -> writeTls(shown, fields)));
+            json.since(
+                    ApiLevel.V2,
+                    later -> backups.ifPresent(keeper -> later.object("backup", keeper.state()::writeFields)));
             json.array("denials", denials.all(), OperatorRoutes::writeDenial);
         });
     }

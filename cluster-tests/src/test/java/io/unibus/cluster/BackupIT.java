@@ -1,0 +1,150 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.From;
+import io.unibus.client.Identity;
+import io.unibus.client.RoomMessage;
+import io.unibus.client.StatusClient;
+import io.unibus.client.UnibusClient;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A node backs itself up. */
+@Tag("long")
+final class BackupIT {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final int TRY_AGAIN = 75;
+    private static final RoomPolicy KEPT =
+            RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20));
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    private final Identity identity = Identity.generate(new SecureRandom());
+
+    @Test
+    void backupOfADatabaseRestoresTheMessages() {
+        backUpAndRestore("sqlite");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void backupOfBucketsRestoresTheMessages() {
+        backUpAndRestore("kv");
+    }
+
+    private void backUpAndRestore(String store) {
+        Path backups = scenario.directory("backups");
+        NodeProcess node = backingUpTo(backups).with("--store", store).start();
+        RoomId room;
+        try (UnibusClient client = connect(node)) {
+            BusRoom created = client.createRoom(Optional.empty(), KEPT);
+            assertThat(created.publish("kept")).succeedsWithin(LIMIT);
+            room = created.id();
+        }
+        awaitNewBackup(backups); // which may have begun before the message
+        awaitNewBackup(backups);
+        assertThat(scenario.aNode()
+                        .in(node.dataDirectory())
+                        .with("--store", store)
+                        .start()
+                        .awaitExit(LIMIT))
+                .as("a second node, since reading its own files must not cost the first its lock")
+                .isEqualTo(TRY_AGAIN);
+        node.stop();
+
+        Path restored = scenario.directory("restored");
+        Unibus.Result imported = scenario.unibus()
+                .run(
+                        "snapshot",
+                        "import",
+                        latestIn(backups).orElseThrow().toString(),
+                        "--data-dir",
+                        restored.toString());
+        assertThat(imported.exitCode()).as(imported.errors()).isZero();
+        try (UnibusClient client = connect(scenario.aNode().in(restored).start())) {
+            CompletableFuture<RoomMessage> first = new CompletableFuture<>();
+            client.room(room).subscribe(From.beginning(), first::complete);
+            assertThat(first.thenApply(RoomMessage::text)).succeedsWithin(LIMIT).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void fullDiskCostsNeitherTheLastBackupNorAMessage() throws IOException {
+        scenario.expectError("the backup failed");
+        Mount mount = Mount.at(scenario.directory("disk"), "size=4m");
+        scenario.closeAfterwards(mount);
+        Path backups = scenario.directory("disk").resolve("backups");
+        NodeProcess node = backingUpTo(backups).start();
+        try (UnibusClient client = connect(node)) {
+            BusRoom room = client.createRoom(Optional.empty(), KEPT);
+            awaitNewBackup(backups);
+            for (int i = 0; i < 8; i++) {
+                assertThat(room.publish("x".repeat(500_000))).succeedsWithin(LIMIT);
+            }
+            Await.until("a failed backup", LIMIT, () -> statusOf(node).contains("no space for another backup"));
+
+            assertThat(room.publish("after")).succeedsWithin(LIMIT);
+            assertThat(Http.isReady(node.awaitReady().http())).isTrue();
+            assertThat(Http.get(node.awaitReady().http(), "/metrics").body())
+                    .containsPattern("unibus_backup_age_seconds \\d")
+                    .contains("unibus_backup_interval_seconds 1.0");
+            assertThat(scenario.unibus()
+                            .run("status", "--data-dir", node.dataDirectory().toString())
+                            .output())
+                    .containsPattern("the last good one \\d+s ago\nnot ok: backup: the disk has no space");
+            assertThat(latestIn(backups)).isPresent();
+
+            mount.change("size=32m");
+            Await.until("a good backup", LIMIT, () -> !statusOf(node).contains("\"problem\""));
+            assertThat(Files.size(latestIn(backups).orElseThrow())).isGreaterThan(4_000_000);
+        }
+        node.stop();
+    }
+
+    private NodeProcess.Builder backingUpTo(Path directory) {
+        return scenario.aNode()
+                .with("--backup-dir", directory.toString(), "--backup-every", "1s", "--backup-keep", "2");
+    }
+
+    private UnibusClient connect(NodeProcess node) {
+        return UnibusClient.builder(node.awaitReady().http())
+                .identity(identity)
+                .stateless()
+                .connect();
+    }
+
+    private String statusOf(NodeProcess node) {
+        return new String(
+                new StatusClient(node.awaitReady().http(), Optional.empty()).status(), StandardCharsets.UTF_8);
+    }
+
+    private static void awaitNewBackup(Path directory) {
+        Optional<Path> before = latestIn(directory);
+        Await.until("a new backup", LIMIT, () -> !latestIn(directory).equals(before));
+    }
+
+    private static Optional<Path> latestIn(Path directory) {
+        try (Stream<Path> files = Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
+            return files.filter(file -> file.toString().endsWith(".unibus")).max(Path::compareTo);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

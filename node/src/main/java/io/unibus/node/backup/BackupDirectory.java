@@ -1,0 +1,122 @@
+package io.unibus.node.backup;
+
+import io.unibus.store.snapshot.Integrity;
+import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.SnapshotFile;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The backups of one node in a directory, named like {@code a-20261121T085000Z.unibus}. A file has such a name only once
+ * it was verified. Other files, such as the backups of other nodes, are never touched. Not thread-safe.
+ */
+final class BackupDirectory {
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT)
+            .withZone(ZoneOffset.UTC);
+    private static final String SUFFIX = ".unibus";
+
+    private final Path path;
+    private final String prefix;
+    private final Path unverified;
+
+    BackupDirectory(Path path, String node) {
+        this.path = path;
+        this.prefix = node + "-";
+        this.unverified = path.resolve("." + node + ".unverified");
+    }
+
+    /** Returns the times of the backups, the latest first. */
+    List<Instant> times() throws IOException {
+        return names().stream()
+                .flatMap(name -> timeOf(name).stream())
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    /**
+     * Writes a backup, verifies it as {@code unibus snapshot verify} does, and only then gives it its name.
+     *
+     * @param time in whole seconds
+     */
+    Path add(Instant time, BackupSource source, ProgressListener progress) throws IOException {
+        if (!Files.isDirectory(path)) {
+            Files.createDirectories(path, mode("rwx------"));
+        }
+        Files.deleteIfExists(unverified); // of a node that was killed
+        try {
+            write(source, progress);
+            try (SnapshotFile snapshot = SnapshotFile.open(unverified, SnapshotFile.Coding.PLAIN, progress)) {
+                Integrity.require(snapshot);
+            }
+            SnapshotFile.publish(unverified, fileOf(time));
+            return fileOf(time);
+        } finally {
+            Files.deleteIfExists(unverified);
+        }
+    }
+
+    private void write(BackupSource source, ProgressListener progress) throws IOException {
+        try (FileChannel file = FileChannel.open(
+                unverified, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode("rw-------"))) {
+            source.write(new SpaceGuard(Channels.newOutputStream(file), Files.getFileStore(path)), progress);
+            file.force(true);
+        }
+    }
+
+    private static FileAttribute<?> mode(String permissions) {
+        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
+    }
+
+    /** Deletes the oldest backups beyond a number. Keeps the one just made, even if a wrong clock has dated others later. */
+    void trim(int keep, Instant made) throws IOException {
+        for (Instant old : times().stream()
+                .filter(time -> !time.equals(made))
+                .skip(keep - 1L)
+                .toList()) {
+            Files.deleteIfExists(fileOf(old));
+        }
+    }
+
+    private List<String> names() throws IOException {
+        if (!Files.isDirectory(path)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> file.getFileName().toString()).toList();
+        }
+    }
+
+    private Path fileOf(Instant time) {
+        return path.resolve(prefix + TIME.format(time) + SUFFIX);
+    }
+
+    private Optional<Instant> timeOf(String name) {
+        if (!name.startsWith(prefix) || !name.endsWith(SUFFIX)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    TIME.parse(name.substring(prefix.length(), name.length() - SUFFIX.length()), Instant::from));
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.unibus.node.backup;
+
+import io.unibus.store.snapshot.ProgressListener;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** The writer of a running node's snapshots. */
+@FunctionalInterface
+public interface BackupSource {
+    /**
+     * Writes a whole snapshot with the histories to a stream, which stays open.
+     *
+     * @param progress may throw to end the work
+     */
+    void write(OutputStream out, ProgressListener progress) throws IOException;
+}
