@@ -1,0 +1,197 @@
+package io.unibus.node.bus;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.node.TestNode;
+import io.unibus.node.bus.keys.BusKeys;
+import io.unibus.node.bus.keys.ClusterKey;
+import io.unibus.node.config.NodeOption;
+import io.unibus.node.history.HistorySubjects;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.UserRole;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that a history is read whole, live and over HTTP, whatever header blocks its messages have. {@code
+ * -Dunibus.seed=N} repeats a run, and {@code -Dunibus.header.blocks=N} makes it longer.
+ */
+@Timeout(600)
+final class HistoryHeadersIT {
+    private static final int RANDOM_BLOCKS = Integer.getInteger("unibus.header.blocks", 200);
+    private static final RoomPolicy KEPT =
+            new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 256L << 20));
+
+    private static final List<String> KNOWN_BLOCKS = List.of(
+            "x",
+            "xx",
+            "xxx",
+            "NATS/1.0 404 xx",
+            "NATS/1.0 204 EOB\r\n\r\n",
+            "NATS/1.0\r\n" + "a:\r\n".repeat(250_000) + "\r\n");
+    private static final List<String> BEGINNINGS =
+            List.of("", "NATS/1.0", "NATS/1.0\r\n", "NATS/1.0\r\n", "NATS/1.0 404 ", "NATS/1.0 100 ", "NATS/1.0 503");
+    private static final List<String> PIECES = List.of(
+            "\r\n", "\r\n", "\r\n\r\n", "\r", "\n", ":", " ", "\t", "0", "1", "-1", "all", "{}", "9".repeat(30));
+    /** The headers that mean something to the server or to a reader, after {@code Nats-}. */
+    private static final List<String> NAMES = List.of(
+            "Sequence",
+            "Time-Stamp",
+            "Stream",
+            "Subject",
+            "Msg-Id",
+            "Num-Pending",
+            "Request-Info",
+            "Rollup",
+            "TTL",
+            "Incr",
+            "Schedule",
+            "Batch-Id",
+            "Expected-Last-Sequence",
+            "Trace-Only");
+
+    private static TestNode node;
+    private static Path data;
+    private static Identity alice;
+
+    @BeforeAll
+    static void start(@TempDir Path dataDir, @TempDir Path home) {
+        data = dataDir;
+        node = TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "soft"));
+        alice = Identity.create(home.resolve("alice.seed"));
+        node.addUser(alice, "alice", UserRole.MEMBER);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void blocksOfAMemberHideNoOtherMessage() throws Exception {
+        try (RawBusClient member = RawBusClient.connect(node.bus(), alice)) {
+            assertReadWhole(member, HistorySubjects.DIRECT, blocks().toList());
+        }
+    }
+
+    /** The server of 0.1 stored blocks as they came. One of a single byte ended it. */
+    @Test
+    void blocksThatWereStoredUnchangedHideNoOtherMessage() throws Exception {
+        BusKeys keys = BusKeys.user(ClusterKey.loadExisting(data.resolve("cluster.key")), BusAccounts.HISTORY);
+        try (RawBusClient inside = RawBusClient.begin(node.bus(), keys.publicKey(), keys::signNonce, "")) {
+            assertThat(inside.untilPong()).isEmpty();
+            assertReadWhole(
+                    inside,
+                    HistorySubjects.ONE_WAY,
+                    blocks().filter(block -> block.length() > 1).toList());
+        }
+    }
+
+    /** Publishes a message with each block, which the stream may refuse, and after each one without headers. */
+    private static void assertReadWhole(RawBusClient publisher, HistorySubjects subjects, List<String> blocks)
+            throws Exception {
+        List<String> good =
+                IntStream.range(0, blocks.size()).mapToObj(i -> "good " + i).toList();
+        try (UnibusClient client = UnibusClient.builder(node.http())
+                .identity(alice)
+                .state(Files.createTempDirectory(data, "state"))
+                .connect()) {
+            BusRoom room = client.createRoom(Optional.empty(), KEPT);
+            BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+            room.subscribe(message -> heard.add(new String(message.bytes(), StandardCharsets.ISO_8859_1)));
+            room.publish("begin").get(BusClient.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            String subject = subjects.of(BusSubjects.written(room.id()));
+
+            for (int i = 0; i < blocks.size(); i++) {
+                String block = blocks.get(i);
+                assertThat(publisher.say("HPUB " + subject + " " + block.length() + " " + (block.length() + 3) + "\r\n"
+                                + block + "bad\r\nPUB " + subject + " "
+                                + good.get(i).length() + "\r\n" + good.get(i)))
+                        .isEmpty();
+            }
+
+            List<String> live = takeThrough(good.get(good.size() - 1), heard);
+            assertThat(live).filteredOn(text -> text.startsWith("good")).isEqualTo(good);
+            assertThat(stored(room)).isEqualTo(live);
+        }
+    }
+
+    private static List<String> takeThrough(String last, BlockingQueue<String> heard) throws InterruptedException {
+        List<String> taken = new ArrayList<>();
+        String next;
+        do {
+            next = heard.poll(BusClient.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(next).as("the message after " + taken.size()).isNotNull();
+            taken.add(next);
+        } while (!next.equals(last));
+        return taken;
+    }
+
+    /** Returns the payloads of all pages, whose sequences must have no gap. */
+    private static List<String> stored(BusRoom room) throws Exception {
+        List<String> payloads = new ArrayList<>();
+        List<String> page;
+        do {
+            String path = "/rooms/" + room.id() + "/history?after=" + payloads.size();
+            page = HistoryRequest.jsonLines(node.http(), alice, path).lines().toList();
+            for (String line : page) {
+                JsonObject record = JsonObject.parse(line.getBytes(StandardCharsets.UTF_8));
+                byte[] payload = Base64.getUrlDecoder().decode(record.requiredString("data"));
+                payloads.add(new String(payload, StandardCharsets.ISO_8859_1));
+                assertThat(record.requiredLong("sequence")).isEqualTo(payloads.size());
+            }
+        } while (!page.isEmpty());
+        return payloads;
+    }
+
+    private static Stream<String> blocks() {
+        long seed = Long.getLong("unibus.seed", System.nanoTime());
+        System.out.println("HistoryHeadersIT: seed " + seed);
+        Random random = new Random(seed);
+        return Stream.concat(
+                KNOWN_BLOCKS.stream(), Stream.generate(() -> block(random)).limit(RANDOM_BLOCKS));
+    }
+
+    private static String block(Random random) {
+        String pieces =
+                Stream.generate(() -> piece(random)).limit(random.nextInt(8)).collect(Collectors.joining());
+        return any(BEGINNINGS, random) + pieces + (random.nextBoolean() ? "\r\n\r\n" : "");
+    }
+
+    private static String piece(Random random) {
+        return switch (random.nextInt(4)) {
+            case 0 -> "\r\nNats-" + any(NAMES, random) + ": ";
+            case 1 -> String.valueOf((char) random.nextInt(256));
+            default -> any(PIECES, random);
+        };
+    }
+
+    private static String any(List<String> texts, Random random) {
+        return texts.get(random.nextInt(texts.size()));
+    }
+}
