@@ -120,6 +120,20 @@ final class EvilHistoryIT {
         assertThat(bob.shown()).containsExactly("genuine", "at its place", "after it");
     }
 
+    @Test
+    @Threat("publish so much that the messages of others leave a history")
+    void aMemberCanPushTheMessagesOfOthersOut() throws Exception {
+        BusRoom flooded = scene.mallory.join(node.http(), scene.room.id());
+        String filler = "x".repeat(800 << 10);
+        for (long sent = 0; sent <= KEPT.history().orElseThrow().maxBytes(); sent += filler.length()) {
+            flooded.publish(filler).get(20, TimeUnit.SECONDS);
+        }
+
+        try (MessageHistory history = scene.room.history(From.beginning())) {
+            assertThat(history).extracting(message -> message.text().length()).containsOnly(filler.length());
+        }
+    }
+
     /** A stolen disk has the files of the node with its stores, and the memories of the peers beside their seeds. */
     @Test
     void noFileHoldsAMessageOrAKey() throws Exception {
