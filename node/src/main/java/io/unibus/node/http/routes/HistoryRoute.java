@@ -12,8 +12,8 @@ import io.unibus.store.Outcome;
 import java.util.concurrent.Semaphore;
 
 /**
- * Answers requests for pages of histories. A page can have several MiB, which stay in memory until the client has read
- * them, so only a few are answered at a time. Thread-safe.
+ * Answers requests for pages of histories. A page can have several MiB, so only a few are read and encoded at a time;
+ * the transport limits the memory of those that clients have not taken yet. Thread-safe.
  */
 final class HistoryRoute {
     private static final int MOST_AT_ONCE = 8;
@@ -36,7 +36,7 @@ final class HistoryRoute {
             Outcome<HistoryPage> outcome =
                     control.history(caller, request.room(), request.after(), request.limit(RoomHistories.MOST_RECORDS));
             if (outcome instanceof Outcome.Done<HistoryPage> done) {
-                return HistoryFormat.of(request).answer(done.value());
+                return HistoryFormat.of(request).answer(done.value()).writtenFor(request.level());
             }
             return ProblemMapper.of(((Outcome.Refused<HistoryPage>) outcome).rejection())
                     .answer();
