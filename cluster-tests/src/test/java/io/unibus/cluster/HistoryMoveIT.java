@@ -92,7 +92,7 @@ final class HistoryMoveIT {
                     "--db",
                     old.dataDirectory().resolve("unibus.db").toString(),
                     "--nats-url",
-                    cluster.node(2).nats(),
+                    cluster.node(2).awaitReady().nats(),
                     "--cluster-key",
                     cluster.key().toString());
 
