@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -128,7 +129,11 @@ final class HistoryMoveIT {
     }
 
     private void sendUntil(UnibusClient client, int count) {
-        rooms.stream().map(room -> room.sendUntil(client, count)).toList().forEach(CompletableFuture::join);
+        CompletableFuture.allOf(rooms.stream()
+                        .map(room -> room.sendUntil(client, count))
+                        .toArray(CompletableFuture<?>[]::new))
+                .orTimeout(LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private List<Integer> receipts() {
