@@ -55,7 +55,7 @@ final class SimulatedPeer {
     final List<MessageLoss> losses = new ArrayList<>();
     final List<RefusedFrame> refusals = new ArrayList<>();
 
-    /** What its listener has heard of members and due rekeys. */
+    /** The events about members and due rekeys that its listener has got. */
     final List<String> memberEvents = new ArrayList<>();
 
     /** The faults of its client. An exception would be caught there. */

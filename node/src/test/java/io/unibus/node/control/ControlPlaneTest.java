@@ -16,6 +16,7 @@ import io.unibus.protocol.Epoch;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RekeyRequest;
@@ -326,6 +327,47 @@ class ControlPlaneTest {
                 .isEqualTo(new Rejection.MemberNotFound(MEMBER));
         assertThat(refusal(control.roomsOf(as(OWNER), STRANGER, ALL_ROOMS)))
                 .isEqualTo(new Rejection.MemberNotFound(STRANGER));
+    }
+
+    @Test
+    void membersSeeWhoIsRevokedAndReleasedClientsStillSealToThem() {
+        revoke(MEMBER);
+
+        assertThat(valueOf(control.members(as(OWNER), room, ALL)))
+                .filteredOn(Member::revoked)
+                .extracting(Member::endpoint)
+                .containsExactly(MEMBER);
+        assertThat(listedTo(OWNER).revokedMembers()).isEqualTo(1);
+        assertThat(listedTo(OWNER).lastLink()).isEqualTo(2);
+        valueOf(control.rekey(as(OWNER), room, signedRekey(KEY)));
+        assertThat(listedTo(OWNER).lastLink()).isEqualTo(3);
+    }
+
+    @Test
+    void revokedMembersOfALargeRoomAreCountedForOwnersOnly() {
+        IntStream.range(0, 97).forEach(i -> inviteAnother());
+        revoke(inviteAnother());
+        assertThat(listedTo(MEMBER).revokedMembers()).isEqualTo(1);
+
+        inviteAnother();
+
+        assertThat(listedTo(MEMBER).revokedMembers()).isZero();
+        assertThat(listedTo(OWNER).revokedMembers()).isEqualTo(1);
+    }
+
+    private Endpoint inviteAnother() {
+        Endpoint invited = Identity.generate(new SecureRandom()).endpoint();
+        valueOf(control.invite(as(OWNER), room, invitationOf(invited)));
+        return invited;
+    }
+
+    private void revoke(Endpoint user) {
+        valueOf(store.addUser(User.active(user, new Handle("departed"), UserRole.MEMBER, NOW_IN_MILLIS)));
+        valueOf(control.revokeUser(as(ADMIN), user));
+    }
+
+    private MemberRoom listedTo(Endpoint member) {
+        return valueOf(control.roomsOf(as(member), member, ALL_ROOMS)).get(0);
     }
 
     @Test
