@@ -37,8 +37,8 @@ final class SpaceGuard extends FilterOutputStream {
         long size = disk.getTotalSpace(); // zero on network file systems that tell no sizes
         long reserved = Math.min(size / RESERVED_DIVISOR, MOST_RESERVED);
         if (size > 0 && disk.getUsableSpace() - bytes < reserved) {
-            throw new IOException("the disk has no space for another backup, which must leave " + (reserved >> 20)
-                    + " MiB free. To do: free space there, or delete old backups and lower --backup-keep");
+            throw new IOException("the disk has no space for another backup, which must leave " + (reserved >> 10)
+                    + " KiB free. To do: free space there, or delete old backups and lower --backup-keep");
         }
     }
 }
