@@ -32,11 +32,11 @@ final class InvitationCostIT {
     private static TestNode node;
 
     private final Identity stranger = Identity.generate(new SecureRandom());
-    private final Rooms ofStranger = new Rooms(node.client(stranger), stranger);
 
     @TempDir
     private Path state;
 
+    private Rooms ofStranger;
     private EvilNode proxy;
     private WatchedPeer bot;
     private RoomId offered;
@@ -53,6 +53,7 @@ final class InvitationCostIT {
 
     @BeforeEach
     void invite() throws IOException {
+        ofStranger = new Rooms(node.client(stranger), stranger);
         proxy = EvilNode.before(node);
         bot = new WatchedPeer(state);
         offered = invitationOf(ofStranger);
