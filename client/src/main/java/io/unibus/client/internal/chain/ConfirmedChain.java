@@ -19,7 +19,7 @@ public record ConfirmedChain(PinnedChain chain, Set<Endpoint> revoked) {
                 listed.stream()
                         .filter(Member::revoked)
                         .map(Member::endpoint)
-                        .filter(chain.state().members()::containsKey)
+                        .filter(endpoint -> chain.state().member(endpoint).isPresent())
                         .collect(Collectors.toUnmodifiableSet()));
     }
 }

@@ -127,7 +127,8 @@ public final class MemberKeeper {
 
     /** Returns whether the list of rooms contradicts {@link #revoked}. In a large room it counts them only for owners. */
     private boolean areRevokedInDoubt(ChainState state) {
-        long known = revoked.stream().filter(state.members()::containsKey).count();
+        long known =
+                revoked.stream().filter(user -> state.member(user).isPresent()).count();
         return state.isOwner(parts.self()) ? listedRevoked != known : listedRevoked > known;
     }
 
