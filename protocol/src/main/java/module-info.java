@@ -9,4 +9,5 @@ module io.unibus.protocol {
     exports io.unibus.protocol;
     exports io.unibus.protocol.chain;
     exports io.unibus.protocol.frame;
+    exports io.unibus.protocol.message;
 }

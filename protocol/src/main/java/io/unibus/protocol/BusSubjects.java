@@ -68,6 +68,16 @@ public final class BusSubjects {
         return "_INBOX." + endpoint.nkey();
     }
 
+    /** Returns {@code _INBOX.<endpoint>.<room>.<instance>}, on which one run of a client receives its calls in a room. */
+    public static String inbox(Endpoint endpoint, RoomId room, String instance) {
+        return inbox(endpoint) + "." + room.value() + "." + instance;
+    }
+
+    /** Returns {@code _R.<room>.all}, on which the instances in a room announce themselves. */
+    public static String announcements(RoomId room) {
+        return "_R." + room.value() + ".all";
+    }
+
     /** Returns {@code ROOM_<room>}, the name of the stream that stores the room's history. */
     public static String historyStream(RoomId room) {
         return STREAM_PREFIX + room.value();

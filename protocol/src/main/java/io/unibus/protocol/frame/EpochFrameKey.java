@@ -7,10 +7,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.ChainDigests;
 import io.unibus.protocol.chain.LinkContent;
 import io.unibus.protocol.chain.RoomLink;
-import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
-import java.util.Arrays;
-import javax.crypto.Mac;
 
 /**
  * The key from which all frame keys of one room and epoch are derived: HKDF-SHA256 (RFC 5869) of the room key, salted
@@ -18,7 +15,6 @@ import javax.crypto.Mac;
  * openers have their own keys.
  */
 public final class EpochFrameKey implements AutoCloseable {
-    private static final String HMAC = "HmacSHA256";
 
     private final Epoch epoch;
     private final LinkContent epochLink;
@@ -51,8 +47,7 @@ public final class EpochFrameKey implements AutoCloseable {
                     "it is not the key of room " + content.room() + " to which link " + epochLink.number()
                             + " commits for epoch " + content.epoch() + ": ask an owner to rekey the room");
         }
-        byte[] extracted = hmac(new FrameKey(HMAC, epochLink.hash().bytes()), roomKey);
-        return new EpochFrameKey(content, new FrameKey(HMAC, extracted));
+        return new EpochFrameKey(content, FrameKey.extract(epochLink.hash().bytes(), roomKey));
     }
 
     public Epoch epoch() {
@@ -91,22 +86,8 @@ public final class EpochFrameKey implements AutoCloseable {
         return new FrameOpener(epoch, sender, session, sessionKey(sender, session), associatedData, cipher);
     }
 
-    /** Derives the key of a session: HKDF's expansion to 32 bytes, which is one block. */
     private FrameKey sessionKey(Endpoint sender, FrameSession session) {
-        byte[] info = FrameTexts.keyInfo(sender, session);
-        byte[] block = Arrays.copyOf(info, info.length + 1);
-        block[info.length] = 1;
-        return new FrameKey("AES", hmac(extracted, block));
-    }
-
-    private static byte[] hmac(FrameKey key, byte[] text) {
-        try {
-            Mac mac = Mac.getInstance(HMAC);
-            mac.init(key);
-            return mac.doFinal(text);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime has no HMAC-SHA256", e);
-        }
+        return extracted.expand(FrameTexts.keyInfo(sender, session));
     }
 
     /** Wipes the key. */

@@ -16,6 +16,9 @@ final class FrameCipher {
     /** The length of the authentication tag at the end of a frame. */
     static final int TAG_BYTES = 16;
 
+    /** The associated data before the header of a direct frame, whose key names the room. */
+    static final byte[] NO_ROOM = {};
+
     private static final int TAG_BITS = 8 * TAG_BYTES;
     private static final String ALGORITHM = "AES/GCM/NoPadding";
     private static final int BLOCK_BYTES = 16;
@@ -27,10 +30,16 @@ final class FrameCipher {
 
     private static final AtomicBoolean COMPILED = new AtomicBoolean();
 
+    private final int headerBytes;
     private final Cipher cipher;
     private final MessageDigest sha256;
 
     FrameCipher() {
+        this(FrameHeader.BYTES);
+    }
+
+    FrameCipher(int headerBytes) {
+        this.headerBytes = headerBytes;
         try {
             cipher = Cipher.getInstance(ALGORITHM);
             sha256 = MessageDigest.getInstance("SHA-256");
@@ -62,7 +71,7 @@ final class FrameCipher {
         }
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
         cipher.updateAAD(room);
-        cipher.updateAAD(frame, 0, FrameHeader.BYTES);
+        cipher.updateAAD(frame, 0, headerBytes);
     }
 
     /**
@@ -74,8 +83,18 @@ final class FrameCipher {
     void seal(FrameKey key, byte[] nonce, byte[] room, byte[] frame) {
         try {
             init(Cipher.ENCRYPT_MODE, key, nonce, room, frame);
-            int length = frame.length - FrameHeader.BYTES - TAG_BYTES;
-            cipher.doFinal(frame, FrameHeader.BYTES, length, frame, FrameHeader.BYTES);
+            int length = frame.length - headerBytes - TAG_BYTES;
+            cipher.doFinal(frame, headerBytes, length, frame, headerBytes);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("encryption cannot fail on its input", e);
+        }
+    }
+
+    /** Encrypts as many bytes of the content as a direct frame has space for after its header, and appends the tag. */
+    void sealInto(FrameKey key, byte[] nonce, byte[] content, byte[] frame) {
+        try {
+            init(Cipher.ENCRYPT_MODE, key, nonce, NO_ROOM, frame);
+            cipher.doFinal(content, 0, frame.length - headerBytes - TAG_BYTES, frame, headerBytes);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("encryption cannot fail on its input", e);
         }
@@ -89,7 +108,7 @@ final class FrameCipher {
     byte[] open(FrameKey key, byte[] nonce, byte[] room, byte[] frame) throws FrameRefusedException {
         try {
             init(Cipher.DECRYPT_MODE, key, nonce, room, frame);
-            return cipher.doFinal(frame, FrameHeader.BYTES, frame.length - FrameHeader.BYTES);
+            return cipher.doFinal(frame, headerBytes, frame.length - headerBytes);
         } catch (AEADBadTagException e) {
             throw new FrameRefusedException(
                     FrameRefusal.DOES_NOT_OPEN,
@@ -106,7 +125,7 @@ final class FrameCipher {
      */
     byte[] digest(byte[] room, byte[] frame, byte[] messages, int from, int to) {
         sha256.update(room);
-        sha256.update(frame, 0, FrameHeader.BYTES);
+        sha256.update(frame, 0, headerBytes);
         sha256.update(messages, from, to - from);
         return sha256.digest();
     }

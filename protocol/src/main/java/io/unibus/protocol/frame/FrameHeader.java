@@ -61,10 +61,10 @@ public record FrameHeader(
      * @param frame with at least {@link #BYTES} bytes
      * @throws FrameRefusedException as {@link FrameRefusal#MALFORMED} or {@link FrameRefusal#NEWER_VERSION}
      */
-    static FrameHeader read(byte[] frame) throws FrameRefusedException {
+    static FrameHeader read(byte[] frame, FrameKind kind) throws FrameRefusedException {
         ByteBuffer bytes = ByteBuffer.wrap(frame, 0, BYTES);
         readVersion(bytes.get());
-        FrameKind kind = readKind(bytes.get());
+        requireKind(bytes.get(), kind);
         Epoch epoch = new Epoch(number(bytes, "epoch"));
         Endpoint sender = Endpoint.ofPublicKey(next(bytes, KEY_BYTES));
         FrameSession session = FrameSession.of(next(bytes, FrameSession.BYTES));
@@ -90,11 +90,13 @@ public record FrameHeader(
         throw newer("its version " + (version & 0xff));
     }
 
-    private static FrameKind readKind(byte code) throws FrameRefusedException {
+    private static void requireKind(byte code, FrameKind expected) throws FrameRefusedException {
         if (code == 0) {
             throw FrameRefusedException.malformed("its kind is 0");
         }
-        return FrameKind.ofCode(code).orElseThrow(() -> newer("its kind " + (code & 0xff)));
+        if (code != expected.code()) {
+            throw newer("its kind " + (code & 0xff));
+        }
     }
 
     private static FrameRefusedException newer(String what) {
@@ -103,7 +105,7 @@ public record FrameHeader(
                 "The frame was made by newer software: " + what + " is not known here." + " Use a newer unibus.");
     }
 
-    private static long number(ByteBuffer bytes, String name) throws FrameRefusedException {
+    static long number(ByteBuffer bytes, String name) throws FrameRefusedException {
         long number = bytes.getLong();
         if (number < 1 || number > MAX_NUMBER) {
             throw FrameRefusedException.malformed("its " + name + " is not one from 1 to 2^53 - 1");
@@ -111,14 +113,14 @@ public record FrameHeader(
         return number;
     }
 
-    private static Instant time(long millis) throws FrameRefusedException {
+    static Instant time(long millis) throws FrameRefusedException {
         if (!isTime(millis)) {
             throw FrameRefusedException.malformed("its time is not one from 1970 to 9999");
         }
         return Instant.ofEpochMilli(millis);
     }
 
-    private static byte[] next(ByteBuffer bytes, int length) {
+    static byte[] next(ByteBuffer bytes, int length) {
         byte[] next = new byte[length];
         bytes.get(next);
         return next;

@@ -1,11 +1,12 @@
 package io.unibus.protocol.frame;
 
-import java.util.Optional;
 
-/** The kind of a frame's content. A receiver refuses an unknown kind like a frame of a newer version. */
+/** The kind of a frame's content. A receiver refuses another kind than it expects like a frame of a newer version. */
 public enum FrameKind {
     /** Messages of a member to the room. */
-    MESSAGES(1);
+    MESSAGES(1),
+    /** Announcements of an instance, which never travel on the room's subject. */
+    ANNOUNCEMENTS(2);
 
     private final byte code;
 
@@ -16,9 +17,5 @@ public enum FrameKind {
     /** Returns the byte that encodes the kind. */
     byte code() {
         return code;
-    }
-
-    static Optional<FrameKind> ofCode(byte code) {
-        return code == MESSAGES.code ? Optional.of(MESSAGES) : Optional.empty();
     }
 }

@@ -9,12 +9,12 @@ public final class FrameRefusedException extends Exception {
 
     private final FrameRefusal reason;
 
-    FrameRefusedException(FrameRefusal reason, String detail) {
+    public FrameRefusedException(FrameRefusal reason, String detail) {
         super(detail, null, false, false); // an expected outcome, so no stack trace
         this.reason = reason;
     }
 
-    static FrameRefusedException malformed(String problem) {
+    public static FrameRefusedException malformed(String problem) {
         return new FrameRefusedException(FrameRefusal.MALFORMED, "The frame is malformed: " + problem + ".");
     }
 

@@ -28,18 +28,22 @@ public final class FrameRules {
      * @throws FrameRefusedException as {@link FrameRefusal#TOO_OLD} or {@link FrameRefusal#CLOCK_AHEAD}
      */
     public static void requireTime(FrameHeader header, Instant now) throws FrameRefusedException {
-        Duration age = Duration.between(header.time(), now);
+        requireTime(header.time(), header.sender(), now);
+    }
+
+    static void requireTime(Instant time, Endpoint sender, Instant now) throws FrameRefusedException {
+        Duration age = Duration.between(time, now);
         if (age.compareTo(MAX_CLOCK_DIFFERENCE) > 0) {
             throw new FrameRefusedException(
                     FrameRefusal.TOO_OLD,
-                    "The frame was sealed " + age.toSeconds() + " s ago by the clock of " + header.sender()
+                    "The frame was sealed " + age.toSeconds() + " s ago by the clock of " + sender
                             + ", more than " + MAX_CLOCK_DIFFERENCE.toSeconds()
                             + " s: it is a replay, or one of the two clocks is wrong.");
         }
         if (age.negated().compareTo(MAX_CLOCK_DIFFERENCE) > 0) {
             throw new FrameRefusedException(
                     FrameRefusal.CLOCK_AHEAD,
-                    "The clock of " + header.sender() + " is ahead of this one by "
+                    "The clock of " + sender + " is ahead of this one by "
                             + age.negated().toSeconds() + " s, more than " + MAX_CLOCK_DIFFERENCE.toSeconds()
                             + " s: one of the two clocks is wrong.");
         }

@@ -60,12 +60,17 @@ public final class FrameSealer implements AutoCloseable {
      * @throws IllegalArgumentException when the state belongs to another room or epoch, which needs another sealer
      * @throws IllegalStateException when this sealer was closed
      */
-    public synchronized SealedFrame seal(List<FrameMessage> messages, Instant time, ChainState state) {
+    public SealedFrame seal(List<FrameMessage> messages, Instant time, ChainState state) {
+        return seal(FrameKind.MESSAGES, messages, time, state);
+    }
+
+    /** Seals a frame of any kind. A session should have only one, or the receivers of each kind see gaps. */
+    public synchronized SealedFrame seal(FrameKind kind, List<FrameMessage> messages, Instant time, ChainState state) {
         requireUsable(state);
         int length = MessageCodec.encodedLength(messages);
         Instant millis = Instant.ofEpochMilli(FrameHeader.millis(time));
         FrameHeader header = new FrameHeader(
-                FrameKind.MESSAGES,
+                kind,
                 epochLink.epoch(),
                 sender,
                 session,

@@ -5,6 +5,8 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.FieldWriter;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 
 /**
  * Builds the bytes that encrypted messages are signed over and their keys derived from. Each is a list of fields that
@@ -15,8 +17,39 @@ final class FrameTexts {
     private static final String KEY_LABEL = "unibus frame key v1";
     private static final String ASSOCIATED_LABEL = "unibus frame v1";
     private static final String SIGNATURE_LABEL = "unibus frame signature v1";
+    private static final String INSTANCE_LABEL = "unibus instance v1";
+    private static final String DIRECT_KEY_LABEL = "unibus direct key v1";
 
     private FrameTexts() {}
+
+    /** Returns the SHA-256 of the label {@code unibus instance v1}, the room id, the endpoint's public key and the instance key. */
+    static byte[] instanceDigest(RoomId room, Endpoint endpoint, byte[] key) {
+        try {
+            return MessageDigest.getInstance("SHA-256")
+                    .digest(new FieldWriter(INSTANCE_LABEL)
+                            .ascii(room.value())
+                            .field(endpoint.publicKey())
+                            .field(key)
+                            .toBytes());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java runtime has no SHA-256", e);
+        }
+    }
+
+    /**
+     * Returns the {@code info} of HKDF for direct frames: the label {@code unibus direct key v1}, the room id, the public key and
+     * the instance key of the sender, those of the receiver, and the session.
+     */
+    static byte[] directKeyInfo(InstanceAddress sender, InstanceAddress receiver, FrameSession session) {
+        return new FieldWriter(DIRECT_KEY_LABEL)
+                .ascii(sender.room().value())
+                .field(sender.endpoint().publicKey())
+                .field(sender.key())
+                .field(receiver.endpoint().publicKey())
+                .field(receiver.key())
+                .field(session.bytes())
+                .toBytes();
+    }
 
     /** Returns the {@code info} of HKDF: the label {@code unibus frame key v1}, the sender's public key and the session. */
     static byte[] keyInfo(Endpoint sender, FrameSession session) {

@@ -36,6 +36,11 @@ public final class SealedFrame {
      *     and the message names the field), or of a newer version or kind ({@link FrameRefusal#NEWER_VERSION})
      */
     public static SealedFrame parse(byte[] array) throws FrameRefusedException {
+        return parse(array, FrameKind.MESSAGES);
+    }
+
+    /** Parses a frame of a kind, like {@link #parse(byte[])} does for messages. */
+    public static SealedFrame parse(byte[] array, FrameKind kind) throws FrameRefusedException {
         if (array.length == 0) {
             throw FrameRefusedException.malformed("it is empty");
         }
@@ -46,7 +51,7 @@ public final class SealedFrame {
         if (array.length > MAX_BYTES) {
             throw FrameRefusedException.malformed("it has " + array.length + " bytes, more than " + MAX_BYTES);
         }
-        return new SealedFrame(FrameHeader.read(array), array);
+        return new SealedFrame(FrameHeader.read(array, kind), array);
     }
 
     /** Returns the unencrypted header. */

@@ -1,0 +1,54 @@
+package io.unibus.protocol.message;
+
+import io.unibus.protocol.frame.MessageType;
+import java.nio.ByteBuffer;
+import java.util.Map;
+
+/** A message in a direct frame. In each direction of a call, parts are numbered from 1, and the end has the next number. */
+public sealed interface CallMessage {
+    CallId call();
+
+    /**
+     * Opens a call.
+     *
+     * @param millisLeft until the deadline; 0 for none
+     */
+    record Open(CallId call, String service, long millisLeft, Map<String, String> headers) implements CallMessage {}
+
+    /**
+     * Carries bytes of a body.
+     *
+     * @param isContinued whether the next part belongs to the same message of the program
+     * @param bytes from its position to its limit; shared, and never changed
+     */
+    record Part(CallId call, long number, MessageType type, boolean isContinued, ByteBuffer bytes)
+            implements CallMessage {}
+
+    /**
+     * Ends a direction. That of the worker ends the call.
+     *
+     * @param code empty for success
+     */
+    record End(CallId call, long number, String code, String text) implements CallMessage {}
+
+    /**
+     * Tells how far the other direction has come.
+     *
+     * @param received the highest number without a gap
+     * @param takenParts the parts that the program has read, with their {@code takenBytes}
+     */
+    record Ack(CallId call, long received, long takenParts, long takenBytes) implements CallMessage {}
+
+    /** Ends a call at once. It is never answered. */
+    record Cancel(CallId call, String code) implements CallMessage {}
+
+    /**
+     * Asks for an {@link Ack}, followed by an {@link Again} if something is missing.
+     *
+     * @param sent the highest number that was sent before
+     */
+    record Probe(CallId call, long sent) implements CallMessage {}
+
+    /** Asks for everything that is not acknowledged. */
+    record Again(CallId call) implements CallMessage {}
+}
