@@ -8,4 +8,5 @@ module io.unibus.client {
     requires org.bouncycastle.lts.prov;
 
     exports io.unibus.client;
+    exports io.unibus.client.call;
 }

@@ -1,5 +1,13 @@
 package io.unibus.client;
 
+import io.unibus.client.call.CallHandler;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.call.PresenceEvent;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
@@ -10,6 +18,7 @@ import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.MessageType;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -95,6 +104,88 @@ public final class BusRoom {
      */
     public MessageHistory history(From from) {
         return new MessageHistory(room.messages().input().read(from.start()));
+    }
+
+    /** Offers a service to all members, for 16 calls at once; see {@link #serve(ServiceOffer, CallHandler)}. */
+    public ServiceHandle serve(String service, CallHandler handler) {
+        return serve(ServiceOffer.named(service), handler);
+    }
+
+    /**
+     * Offers a service until the result or the client is closed, and returns when that was announced. Nobody but its caller and
+     * this client can read a call, and no history keeps it.
+     *
+     * @throws ProblemException {@code room-not-encrypted}, as do all methods for calls and presence
+     * @throws IllegalStateException when this client offers that name in this room already, or 32 others
+     */
+    public ServiceHandle serve(ServiceOffer offer, CallHandler handler) {
+        return room.calls().serve(offer, handler);
+    }
+
+    /** Calls a service with text, like {@link #request(CallRequest)}. */
+    public CallReply request(String service, String text) {
+        return request(CallRequest.to(service).text(text));
+    }
+
+    /**
+     * Calls a service on one of its workers, and waits for the whole reply, of at most 16 MiB. The default time-out is 30 s.
+     *
+     * @throws CallException when the call fails; {@link CallException#ran} says whether the handler ran
+     */
+    public CallReply request(CallRequest request) {
+        return room.calls().request(request);
+    }
+
+    /** Calls a service with text, like {@link #requestAsync(CallRequest)}. */
+    public CompletableFuture<CallReply> requestAsync(String service, String text) {
+        return requestAsync(CallRequest.to(service).text(text));
+    }
+
+    /**
+     * Calls a service like {@link #request(CallRequest)}, without waiting.
+     *
+     * @return the reply, completed on a thread of the client that may be blocked. Cancelling it cancels the call
+     */
+    public CompletableFuture<CallReply> requestAsync(CallRequest request) {
+        return room.calls().requestAsync(request);
+    }
+
+    /** Calls a service with text, like {@link #stream(CallRequest)}. */
+    public OutgoingCall stream(String service, String text) {
+        return stream(CallRequest.to(service).text(text));
+    }
+
+    /**
+     * Calls a service, and returns at once. The result has the parts of the reply as they arrive, of any size in all, and throws
+     * when the call fails. There is no default time-out.
+     */
+    public OutgoingCall stream(CallRequest request) {
+        return room.calls().open(request, true);
+    }
+
+    /** Opens a two-way call without a body, like {@link #call(CallRequest)}. */
+    public OutgoingCall call(String service) {
+        return call(CallRequest.to(service));
+    }
+
+    /** Opens a two-way call: like {@link #stream(CallRequest)}, but this side can send until {@link OutgoingCall#finish}. */
+    public OutgoingCall call(CallRequest request) {
+        return room.calls().open(request, false);
+    }
+
+    /**
+     * Returns the instances that serve or have asked for presence, this client included from now on. The first call takes a
+     * second, in which the others answer. An instance that has died stays for 45 s, in a room of more than 75 for longer.
+     *
+     * @throws UnreachableException when the others cannot be asked
+     */
+    public List<InstanceInfo> present() {
+        return room.calls().present();
+    }
+
+    /** Calls a handler for each instance that is {@link #present}, and then for each change, one after another. */
+    public RoomSubscription onPresence(Consumer<PresenceEvent> handler) {
+        return new RoomSubscription(room.calls().watch(handler));
     }
 
     /**

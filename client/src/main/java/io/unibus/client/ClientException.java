@@ -6,6 +6,7 @@ package io.unibus.client;
  */
 public abstract sealed class ClientException extends RuntimeException
         permits AmbiguousRoomException,
+                CallException,
                 ClientClosedException,
                 IdentityException,
                 MessageDroppedException,

@@ -21,7 +21,7 @@ final class LayersTest {
 
     /** The packages below {@code internal}. Each may use only those before it. */
     private static final List<String> LAYERS =
-            List.of("runtime", "http", "state", "bus", "chain", "codec", "send", "receive", "room");
+            List.of("runtime", "http", "state", "bus", "chain", "codec", "send", "receive", "presence", "call", "room");
 
     private static final int MOST_FILES = 55;
 

@@ -204,6 +204,11 @@ final class SimulatedBus {
             return isOpen;
         }
 
+        @Override
+        public boolean request(String subject, String replyTo, byte[] bytes) {
+            return publish(subject, "", bytes);
+        }
+
         private void route(SimulatedRoom room, String id, byte[] bytes) {
             if (!room.granted().contains(peer)) {
                 toClient(() -> events.denied(room.published()));

@@ -1,6 +1,5 @@
 package io.unibus.protocol.frame;
 
-
 /** The kind of a frame's content. A receiver refuses another kind than it expects like a frame of a newer version. */
 public enum FrameKind {
     /** Messages of a member to the room. */

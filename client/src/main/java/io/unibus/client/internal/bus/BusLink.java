@@ -65,6 +65,12 @@ public interface BusLink extends AutoCloseable {
     boolean publish(String subject, String id, byte[] bytes);
 
     /**
+     * Queues a message like {@link #publish}. If nobody listens to its subject, the server says so with an empty message on the
+     * reply subject, whose {@link BusMessage#id} is that subject.
+     */
+    boolean request(String subject, String replyTo, byte[] bytes);
+
+    /**
      * Waits until the server has received everything that was queued, and its denials have been reported.
      *
      * @return false when the link has ended, or the server has not answered for some seconds

@@ -160,9 +160,18 @@ public final class NatsLink implements BusLink {
 
     @Override
     public boolean publish(String subject, String id, byte[] bytes) {
+        return publish(subject, null, id.isEmpty() ? null : new Headers().put(MESSAGE_ID, id), bytes);
+    }
+
+    @Override
+    public boolean request(String subject, String replyTo, byte[] bytes) {
+        return publish(subject, replyTo, null, bytes);
+    }
+
+    private boolean publish(String subject, @Nullable String replyTo, @Nullable Headers headers, byte[] bytes) {
         long before = discarded.get();
         try {
-            connection.publish(subject, id.isEmpty() ? null : new Headers().put(MESSAGE_ID, id), bytes);
+            connection.publish(subject, replyTo, headers, bytes);
             return discarded.get() == before;
         } catch (IllegalStateException e) { // closed, or its queue is full
             return false;
@@ -231,6 +240,9 @@ public final class NatsLink implements BusLink {
 
         /** Converts a message. The server's headers come after any of the same name from the publisher. */
         private static BusMessage convert(String subject, Message message) {
+            if (subject.endsWith(".*") && message.isStatusMessage()) {
+                return new BusMessage(subject, message.getSubject(), 0, Optional.empty(), NO_BYTES);
+            }
             byte @Nullable [] data = message.getData(); // null when the publisher's headers look like a status message
             byte[] bytes = data == null ? NO_BYTES : data;
             @Nullable Headers headers = message.getHeaders();

@@ -32,7 +32,7 @@ public final class LaneReports {
         listener.onLoss(new MessageLoss(room, cause, frames));
     }
 
-    void handlerFailed(Throwable failure) {
+    public void handlerFailed(Throwable failure) {
         listener.onHandlerFailed(room, failure);
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.room;
 
+import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
@@ -9,6 +10,7 @@ import io.unibus.client.internal.bus.BusMessage;
 import io.unibus.client.internal.bus.BusSession;
 import io.unibus.client.internal.bus.GrantedSubject;
 import io.unibus.client.internal.bus.NodeFinder;
+import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.chain.EpochKeySource;
 import io.unibus.client.internal.chain.MemberKeeper;
 import io.unibus.client.internal.chain.RoomChains;
@@ -38,6 +40,8 @@ public final class ClientEngine {
 
     /** The time for the last task of each room, and again for the end of the threads. */
     private static final Duration END_LIMIT = Duration.ofSeconds(1);
+    /** The part of that in which the last messages of calls go out. */
+    private static final Duration FAREWELL_LIMIT = Duration.ofMillis(400);
 
     /**
      * Everything that a client is built with.
@@ -80,6 +84,7 @@ public final class ClientEngine {
         this.sender = new FrameSender(runtime, this::failed);
         ClientParts parts = new ClientParts(
                 runtime,
+                setup.signer(),
                 setup.control(),
                 session,
                 sender,
@@ -183,7 +188,10 @@ public final class ClientEngine {
         boolean interrupted = Thread.interrupted(); // an interrupt must not keep the client from closing everything
         try {
             List<JoinedRoom> rooms = directory.stop();
+            callsOf(rooms).forEach(RoomCalls::leave);
             waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), DRAIN_LIMIT);
+            interrupted |= Thread.interrupted();
+            sayFarewell(callsOf(rooms));
             interrupted |= Thread.interrupted();
             session.close();
             rooms.forEach(room -> room.close(new ClientClosedException("the client was closed")));
@@ -191,7 +199,7 @@ public final class ClientEngine {
             waitQuietly(
                     () -> sender.isClosed()
                             && areAll(rooms, lane -> !lane.inbox().isRunning()),
-                    END_LIMIT);
+                    END_LIMIT.minus(FAREWELL_LIMIT));
             interrupted |= Thread.interrupted();
             runtime.shutDown(END_LIMIT);
             interrupted |= Thread.interrupted();
@@ -207,9 +215,30 @@ public final class ClientEngine {
         }
     }
 
+    private static List<RoomCalls> callsOf(List<JoinedRoom> rooms) {
+        return rooms.stream().flatMap(room -> room.callsIfBegun().stream()).toList();
+    }
+
+    /** Cancels the calls that are left, and gives the server a moment to receive that, so that no other side waits in vain. */
+    private void sayFarewell(List<RoomCalls> calls) {
+        calls.forEach(room -> room.abortAll(new CallException(CallException.CANCELLED, "the client was closed")));
+        if (!calls.isEmpty()) {
+            AtomicBoolean isReceived = new AtomicBoolean();
+            runtime.executor(ClientRuntime.Work.REQUESTS).execute(() -> {
+                waitQuietly(() -> calls.stream().allMatch(RoomCalls::hasSentAll), FAREWELL_LIMIT.dividedBy(2));
+                session.link().ifPresent(BusLink::flush);
+                isReceived.set(true);
+                runtime.signal();
+            });
+            waitQuietly(isReceived::get, FAREWELL_LIMIT);
+        }
+    }
+
     /** Returns whether all handlers have returned, and after that all is sent: a handler may publish in any room. */
     private static boolean isDrained(List<JoinedRoom> rooms) {
-        return areAll(rooms, lane -> !lane.dispatcher().isHandling()) && areAll(rooms, RoomLane::hasSentAll);
+        return areAll(rooms, lane -> !lane.dispatcher().isHandling())
+                && callsOf(rooms).stream().allMatch(RoomCalls::isIdle)
+                && areAll(rooms, RoomLane::hasSentAll);
     }
 
     private static boolean areAll(List<JoinedRoom> rooms, Predicate<RoomLane> test) {

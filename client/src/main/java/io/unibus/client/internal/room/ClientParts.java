@@ -4,6 +4,7 @@ import io.unibus.client.ClientListener;
 import io.unibus.client.OverflowPolicy;
 import io.unibus.client.internal.bus.BusSession;
 import io.unibus.client.internal.chain.MemberKeeper;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.send.FrameSender;
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  */
 record ClientParts(
         ClientRuntime runtime,
+        EncryptedRoomCodec.FrameSigner signer,
         ControlPlane control,
         BusSession session,
         FrameSender sender,

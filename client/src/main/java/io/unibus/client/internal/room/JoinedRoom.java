@@ -1,11 +1,14 @@
 package io.unibus.client.internal.room;
 
+import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.ProblemException;
 import io.unibus.client.RoomRef;
 import io.unibus.client.UnexpectedAnswerException;
 import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.chain.ChainUpdater;
 import io.unibus.client.internal.chain.MemberKeeper;
 import io.unibus.client.internal.chain.RoomEpochs;
@@ -17,6 +20,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.chain.ChainState;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,6 +43,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private final Optional<MemberKeeper> members;
     private final ChainUpdater chain;
     private final RoomLane messages;
+    private final AtomicReference<@Nullable RoomCalls> calls = new AtomicReference<>();
     private final AtomicReference<@Nullable ClientException> closed = new AtomicReference<>();
     private final AtomicBoolean finished = new AtomicBoolean();
 
@@ -65,7 +70,8 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 BusSubjects.heard(room.roomId(), room.subject(), room.policy()),
                 BusSubjects.published(room.roomId(), room.subject(), room.policy()),
                 room.policy().history().isPresent());
-        this.messages = new RoomLane(room.roomId(), subjects, codec, chain, linkAtFetch, client, this::failed);
+        this.messages =
+                new RoomLane(room.roomId(), subjects, codec, chain, linkAtFetch, client, this::resume, this::failed);
     }
 
     public RoomRef ref() {
@@ -75,6 +81,48 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     /** Returns the lane of the program's messages. */
     public RoomLane messages() {
         return messages;
+    }
+
+    /**
+     * Returns the calls of this room, which begin with the first use.
+     *
+     * @throws ProblemException {@code room-not-encrypted}
+     */
+    public RoomCalls calls() {
+        if (calls.get() == null) {
+            RoomCalls begun = new RoomCalls(new RoomCalls.Parts(
+                    epochs.orElseThrow(this::notEncrypted),
+                    client.signer(),
+                    client.runtime(),
+                    client.session(),
+                    messages.reports(),
+                    messages::permittedLink,
+                    this::refresh,
+                    this::failed));
+            if (calls.compareAndSet(null, begun)) {
+                begun.start();
+                closeReason().ifPresent(this::closeCalls);
+            }
+        }
+        return Objects.requireNonNull(calls.get());
+    }
+
+    private ProblemException notEncrypted() {
+        return new ProblemException(
+                409,
+                "room-not-encrypted",
+                "Room " + room.subject()
+                        + " has no encryption, so nobody can tell who calls or answers. Calls, presence"
+                        + " and jobs need an encrypted room; in this one, use the requests of a NATS client.");
+    }
+
+    Optional<RoomCalls> callsIfBegun() {
+        return Optional.ofNullable(calls.get());
+    }
+
+    private void closeCalls(ClientException reason) {
+        String code = reason instanceof ClientClosedException ? CallException.REMOVED : CallException.CANCELLED;
+        callsIfBegun().ifPresent(begun -> begun.close(new CallException(code, reason.getMessage())));
     }
 
     /** Subscribes to the room on the bus. */
@@ -108,6 +156,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     @Override
     public void resume() {
         messages.wake();
+        callsIfBegun().ifPresent(RoomCalls::wake);
     }
 
     /** Stops sealing until the chain is fetched. Frames that arrive from now on are judged by what is fetched. */
@@ -168,6 +217,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
 
     private void fetched(long link) {
         messages.wake();
+        callsIfBegun().ifPresent(RoomCalls::chainFetched);
         messages.inbox().add(() -> advanceTo(link));
         members.ifPresent(MemberKeeper::check);
     }
@@ -199,6 +249,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     /** Ends the room, and tells the listener unless the reason is a {@link ClientClosedException}. */
     public void close(ClientException reason) {
         if (closed.compareAndSet(null, reason)) {
+            closeCalls(reason);
             messages.close(reason);
             messages.inbox().addCleanup(this::finish);
             client.runtime().signal();

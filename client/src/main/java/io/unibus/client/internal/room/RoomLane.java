@@ -50,6 +50,7 @@ public final class RoomLane implements GrantedSubject {
     private final RoomCodec codec;
     private final ChainUpdater chain;
     private final ClientParts client;
+    private final Runnable onGranted;
     private final RoomOutbox outbox;
     private final LaneReports reports;
     private final MessageDispatcher dispatcher;
@@ -75,6 +76,7 @@ public final class RoomLane implements GrantedSubject {
             ChainUpdater chain,
             Optional<BusLink> linkAtFetch,
             ClientParts client,
+            Runnable onGranted,
             Consumer<Throwable> onFailure) {
         this.room = room;
         this.subjects = subjects;
@@ -82,6 +84,7 @@ public final class RoomLane implements GrantedSubject {
         this.chain = chain;
         this.checkedFor = linkAtFetch;
         this.client = client;
+        this.onGranted = onGranted;
         this.outbox = new RoomOutbox(room, client.outboxBytes(), client.overflow());
         this.reports = new LaneReports(room, client.listener());
         this.dispatcher = new MessageDispatcher(reports);
@@ -105,13 +108,18 @@ public final class RoomLane implements GrantedSubject {
     private final class Permit implements SendPermit {
         @Override
         public Optional<BusLink> link() {
-            return grantedLink().filter(link -> chain.isCurrent());
+            return permittedLink();
         }
 
         @Override
         public void confirmChain() {
             long unused = chain.confirm();
         }
+    }
+
+    /** Returns the link on which the room is granted, unless its key is in doubt. If it is, has the chain fetched. */
+    Optional<BusLink> permittedLink() {
+        return grantedLink().filter(link -> chain.isCurrent());
     }
 
     private Optional<BusLink> grantedLink() {
@@ -125,6 +133,10 @@ public final class RoomLane implements GrantedSubject {
 
     public FrameInput input() {
         return input;
+    }
+
+    LaneReports reports() {
+        return reports;
     }
 
     LaneInbox inbox() {
@@ -194,7 +206,7 @@ public final class RoomLane implements GrantedSubject {
         grantedOn.set(link);
         input.granted();
         output.granted();
-        wake();
+        onGranted.run();
     }
 
     @Override

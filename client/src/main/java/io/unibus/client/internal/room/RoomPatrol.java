@@ -2,6 +2,7 @@ package io.unibus.client.internal.room;
 
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.bus.NodeFinder;
+import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
@@ -54,7 +55,8 @@ final class RoomPatrol {
         List<RoomLane> idle = new ArrayList<>();
         for (JoinedRoom room : directory.rooms()) {
             RoomLane lane = room.messages();
-            if (lane.takeUse()) {
+            if (lane.takeUse()
+                    || room.callsIfBegun().filter(RoomCalls::hasChannels).isPresent()) {
                 room.refresh();
                 lane.input().checkEnd();
             } else if (room.ref().policy().history().isPresent()

@@ -3,6 +3,7 @@ package io.unibus.client.internal.runtime;
 import io.unibus.client.ClientClosedException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
@@ -17,7 +18,9 @@ public interface ClientRuntime extends InstantSource {
         /** Connects to the bus and subscribes. */
         CONNECTION,
         /** Seals and sends frames, and completes receipts. */
-        SENDING
+        SENDING,
+        /** Runs the handlers of calls and jobs, which each get a thread at once, and the timers and announcements of calls. */
+        CALLS
     }
 
     /** Returns the time of a monotonic clock in nanoseconds. */
@@ -43,7 +46,12 @@ public interface ClientRuntime extends InstantSource {
      */
     boolean await(BooleanSupplier condition, Duration limit);
 
-    /** Makes the threads in {@link #await} check their conditions. Costs next to nothing while none waits. */
+    /** Blocks like {@link #await(BooleanSupplier, Duration)} until an event, for which no {@link #signal} is needed. */
+    default boolean await(CompletableFuture<?> event, Duration limit) {
+        return await(event::isDone, limit);
+    }
+
+    /** Makes the threads in {@link #await(BooleanSupplier, Duration)} check their conditions. Costs next to nothing while none waits. */
     void signal();
 
     /** Ends all threads, and waits at most for the limit until they have ended. */

@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -23,6 +24,8 @@ public final class ThreadRuntime implements ClientRuntime {
     private static final int HANDLER_THREADS = 12;
     private static final int MOST_BLOCKED_HANDLERS = 256;
     private static final int REQUEST_THREADS = 8;
+    /** A last bound. The concurrency of the services is the one that counts. */
+    private static final int CALL_THREADS = 4_096;
 
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, ElasticPool.named("unibus-timer"), (task, ended) -> {});
@@ -36,6 +39,7 @@ public final class ThreadRuntime implements ClientRuntime {
         pools.put(Work.HANDLERS, new ElasticPool("unibus-room", HANDLER_THREADS, MOST_BLOCKED_HANDLERS, timer));
         pools.put(Work.REQUESTS, new ElasticPool("unibus-request", REQUEST_THREADS, REQUEST_THREADS, timer));
         pools.put(Work.CONNECTION, new ElasticPool("unibus-connection", 1, 1, timer));
+        pools.put(Work.CALLS, new ElasticPool("unibus-call", CALL_THREADS, CALL_THREADS, timer));
         pools.put(Work.SENDING, new ElasticPool("unibus-outbox", 1, 1, timer));
     }
 
@@ -87,6 +91,19 @@ public final class ThreadRuntime implements ClientRuntime {
             }
         } catch (TimeoutException | ExecutionException e) {
             return condition.getAsBoolean();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientClosedException("interrupted while waiting");
+        }
+    }
+
+    @Override
+    public boolean await(CompletableFuture<?> event, Duration limit) {
+        try {
+            var unused = event.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return true;
+        } catch (TimeoutException | ExecutionException | CancellationException e) {
+            return event.isDone();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ClientClosedException("interrupted while waiting");

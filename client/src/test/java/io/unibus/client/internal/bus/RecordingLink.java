@@ -116,6 +116,11 @@ public final class RecordingLink implements BusLink {
     }
 
     @Override
+    public boolean request(String subject, String replyTo, byte[] bytes) {
+        return publish(subject, "", bytes);
+    }
+
+    @Override
     public boolean flush() {
         flushes.incrementAndGet();
         if (isLostAtFlush.get()) {

@@ -1,0 +1,32 @@
+package io.unibus.client.call;
+
+import io.unibus.protocol.frame.MessageType;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/** A call as its handler sees it. */
+public interface IncomingCall extends CallStream {
+    String service();
+
+    /** Returns the instance that calls, whose endpoint is verified. */
+    InstanceInfo caller();
+
+    /** Returns the caller's headers, with names in lower case. */
+    Map<String, String> headers();
+
+    /** Returns the time until the deadline; empty when there is none. */
+    Optional<Duration> timeLeft();
+
+    /** Returns whether the call has ended although the handler has not returned. */
+    boolean isCancelled();
+
+    /** Sends text as the last part, like {@link #reply(MessageType, byte[])}. */
+    default void reply(String text) {
+        reply(MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Sends a last part like {@link #send(MessageType, byte[])}, but when the handler returns: that saves a frame. */
+    void reply(MessageType type, byte[] bytes);
+}

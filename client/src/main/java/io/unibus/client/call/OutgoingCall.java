@@ -1,0 +1,18 @@
+package io.unibus.client.call;
+
+import java.util.Optional;
+
+/** A call as its caller sees it. Read it to its end, or close it: a call without a deadline lasts as long as both sides run. */
+public interface OutgoingCall extends CallStream, AutoCloseable {
+    /** Tells the worker that this side sends no more. Closing {@link #output} does the same. */
+    void finish();
+
+    /** Returns the instance that has the call now; empty while one is sought. */
+    Optional<InstanceInfo> worker();
+
+    /** Cancels the call unless it is over. */
+    @Override
+    default void close() {
+        cancel();
+    }
+}

@@ -1,0 +1,95 @@
+package io.unibus.client.internal.call;
+
+import io.unibus.protocol.message.CallId;
+import io.unibus.protocol.message.CallMessage;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+
+/** The parts that one side of a call has received in order, until its program takes them. It holds no more than the window. */
+final class CallInflow {
+    /** The memory that a part takes besides its bytes, roughly. */
+    static final int PART_OVERHEAD = 128;
+
+    /** The share of the window after which a sender is told at once what was taken. */
+    private static final int REPORT_SHARE = 4;
+
+    private final ArrayDeque<CallMessage.Part> waiting = new ArrayDeque<>();
+    private long received;
+    private long receivedBytes;
+    private long takenParts;
+    private long takenBytes;
+    private long reportedParts;
+    private long reportedBytes;
+    private boolean hasEnded;
+
+    /** Accepts a part if it is the next one and within the window, and returns whether it did. */
+    boolean accept(CallMessage.Part part) {
+        ByteBuffer bytes = part.bytes();
+        if (!isNext(part.number())
+                || waiting.size() >= CallOutflow.WINDOW_PARTS
+                || receivedBytes + bytes.remaining() - takenBytes > CallOutflow.WINDOW_BYTES) {
+            return false;
+        }
+        received++;
+        receivedBytes += bytes.remaining();
+        // A small part must not keep a large frame in memory.
+        boolean isSmall = bytes.remaining() + PART_OVERHEAD < bytes.array().length / 4;
+        waiting.add(isSmall ? withCopy(part) : part);
+        return true;
+    }
+
+    private static CallMessage.Part withCopy(CallMessage.Part part) {
+        ByteBuffer copy =
+                ByteBuffer.allocate(part.bytes().remaining()).put(part.bytes()).flip();
+        return new CallMessage.Part(part.call(), part.number(), part.type(), part.isContinued(), copy);
+    }
+
+    /** Accepts the end if no part before it is missing, and returns whether it did. */
+    boolean accept(CallMessage.End end) {
+        if (!isNext(end.number())) {
+            return false;
+        }
+        received++;
+        hasEnded = true;
+        return true;
+    }
+
+    private boolean isNext(long number) {
+        return !hasEnded && number == received + 1;
+    }
+
+    long received() {
+        return received;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
+    boolean wasRead() {
+        return takenParts > 0;
+    }
+
+    CallMessage.Part take() {
+        CallMessage.Part part = waiting.remove();
+        takenParts++;
+        takenBytes += part.bytes().remaining();
+        return part;
+    }
+
+    /** Returns whether so much was taken since the last acknowledgement that the sender may be waiting for it. */
+    boolean isReportUrgent() {
+        return takenParts - reportedParts >= CallOutflow.WINDOW_PARTS / REPORT_SHARE
+                || takenBytes - reportedBytes >= CallOutflow.WINDOW_BYTES / REPORT_SHARE;
+    }
+
+    CallMessage.Ack acknowledge(CallId call) {
+        reportedParts = takenParts;
+        reportedBytes = takenBytes;
+        return new CallMessage.Ack(call, received, takenParts, takenBytes);
+    }
+}

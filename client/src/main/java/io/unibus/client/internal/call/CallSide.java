@@ -1,0 +1,292 @@
+package io.unibus.client.internal.call;
+
+import static io.unibus.client.internal.presence.PresenceClock.NEVER;
+
+import io.unibus.client.CallException;
+import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.protocol.message.CallId;
+import io.unibus.protocol.message.CallMessage;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One end of one call: its two directions, its acknowledgements and its times. The bus keeps the order of frames but may lose
+ * some. So a side that sees no progress sends a small probe, and its parts go again only if the answer misses some: a slow
+ * network never carries them twice. Methods need the monitor of the clock.
+ */
+abstract class CallSide {
+    static final long ACK_DELAY = Duration.ofMillis(50).toNanos();
+    static final long SILENCE_LIMIT = Duration.ofSeconds(30).toNanos();
+
+    private static final long FIRST_PROBE_DELAY = Duration.ofMillis(500).toNanos();
+    private static final long LONGEST_PAUSE = Duration.ofSeconds(5).toNanos();
+
+    /** The place of a side in a channel. */
+    interface Route {
+        /** Returns the name of the call in the messages of this side. */
+        CallId id();
+
+        /** Has {@link #drainTo} called for the next frame. */
+        void wake();
+
+        /** Takes the side out of the channel, which sends its last message if it has one. */
+        void leave(Optional<CallMessage> last);
+    }
+
+    final PresenceClock clock;
+    final CallOutflow out = new CallOutflow();
+    final long deadline;
+    CallInflow in = new CallInflow();
+
+    private @Nullable Route route;
+    private @Nullable CallException failure;
+    private boolean isOver;
+    private @Nullable CompletableFuture<Boolean> change;
+    private long heardAt;
+    private long ackAt = NEVER;
+    private long probeAt = NEVER;
+    private long probeDelay;
+    private boolean owesAck;
+    private boolean owesProbe;
+    private boolean missesParts;
+    private boolean awaitsSpace;
+
+    /** @param timeout zero for none */
+    CallSide(PresenceClock clock, Duration timeout) {
+        this.clock = clock;
+        this.deadline = timeout.isZero() ? NEVER : clock.after(timeout);
+    }
+
+    /** Handles the end of the other side's direction. */
+    abstract void otherEnded(CallMessage.End end);
+
+    /** Handles that the call is over on this side. Called once. */
+    abstract void ended();
+
+    /** Handles the silence of the other side. */
+    abstract void lost();
+
+    /** Handles that a part is waiting. */
+    void partArrived() {
+        signal();
+    }
+
+    /** Returns whether the other side has not confirmed all that this one has to say. */
+    boolean awaitsAnswer() {
+        return !out.isAcknowledged() || awaitsSpace;
+    }
+
+    void attach(Route place, long now) {
+        route = place;
+        heardAt = now;
+        ackAt = now + LONGEST_PAUSE;
+        probeAt = NEVER;
+        probeDelay = FIRST_PROBE_DELAY;
+        owesAck = false;
+        owesProbe = false;
+        missesParts = false;
+        clock.wakeAt(Math.min(deadline, ackAt));
+    }
+
+    /** Leaves the channel, with a last message for the call's name there. */
+    final void detach(Function<CallId, Optional<CallMessage>> last) {
+        Route left = route;
+        route = null;
+        if (left != null) {
+            left.leave(last.apply(left.id()));
+        }
+    }
+
+    void receive(CallMessage message, long now) {
+        heardAt = now;
+        if (message instanceof CallMessage.Ack ack) {
+            acknowledged(ack, now);
+        } else if (message instanceof CallMessage.Part part) {
+            ackSoon(now);
+            if (in.accept(part)) {
+                partArrived();
+            }
+        } else if (message instanceof CallMessage.End end) {
+            ackSoon(now);
+            if (in.accept(end)) {
+                otherEnded(end);
+            }
+        } else if (message instanceof CallMessage.Probe probe) {
+            missesParts = probe.sent() > in.received();
+            ackNow();
+        } else if (message instanceof CallMessage.Again) {
+            out.rewind();
+            probeDelay = FIRST_PROBE_DELAY;
+            probeAt = NEVER;
+            wake();
+        } else if (message instanceof CallMessage.Cancel cancel) {
+            detach(call -> Optional.empty());
+            end(Optional.of(cancelledByOther(cancel.code())));
+        }
+    }
+
+    private static CallException cancelledByOther(String code) {
+        return switch (code) {
+            case CallException.DEADLINE -> pastDeadline();
+            case CallException.PEER_LOST -> new CallException(code, "the other side has not heard this one for 30 s");
+            case CallException.UNKNOWN_CALL -> new CallException(code, "the other side no longer knows the call");
+            case CallException.REMOVED -> new CallException(code, "the other side is no longer a member of the room");
+            default -> new CallException(CallException.CANCELLED, "the other side has cancelled the call");
+        };
+    }
+
+    static CallException pastDeadline() {
+        return new CallException(CallException.DEADLINE, "the call has not ended within its time-out");
+    }
+
+    void acknowledged(CallMessage.Ack ack, long now) {
+        if (out.acknowledge(ack)) {
+            probeDelay = FIRST_PROBE_DELAY;
+            probeAt = NEVER;
+            expectAnswer(now);
+            if (awaitsSpace) {
+                signal();
+            }
+            if (out.hasNext()) {
+                wake();
+            }
+        }
+    }
+
+    private void expectAnswer(long now) {
+        if (probeAt == NEVER && awaitsAnswer()) {
+            probeAt = now + probeDelay;
+            clock.wakeAt(probeAt);
+        }
+    }
+
+    /** Acknowledges with the next message of this side, or after 50 ms. */
+    final void ackSoon(long now) {
+        owesAck = true;
+        ackAt = Math.min(ackAt, now + ACK_DELAY);
+        clock.wakeAt(ackAt);
+    }
+
+    private void ackNow() {
+        owesAck = true;
+        ackAt = NEVER;
+        wake();
+    }
+
+    final void wake() {
+        if (route != null) {
+            route.wake();
+        }
+    }
+
+    /** Adds what is due to a frame, and wakes the channel again if more is. */
+    void drainTo(FrameDraft frame, CallId call, long now) {
+        if (owesAck) {
+            frame.add(in.acknowledge(call));
+            owesAck = false;
+            ackAt = now + LONGEST_PAUSE;
+            clock.wakeAt(ackAt);
+        }
+        if (missesParts) {
+            frame.add(new CallMessage.Again(call));
+            missesParts = false;
+        }
+        if (owesProbe) {
+            frame.add(new CallMessage.Probe(call, out.sent()));
+            frame.wantsBounce |= call.isOfSender();
+            owesProbe = false;
+        }
+        while (out.hasNext() && frame.hasSpace()) {
+            frame.add(out.next(call));
+        }
+        if (out.hasNext()) {
+            wake();
+        }
+        expectAnswer(now);
+    }
+
+    /** Asks the other side what it has, and tells what this one has. */
+    void probe(long now) {
+        owesProbe = true;
+        probeDelay = Math.min(LONGEST_PAUSE, 2 * probeDelay);
+        probeAt = NEVER;
+        ackNow();
+    }
+
+    /** Does what is due while the side is in a channel. */
+    final void tick(long now) {
+        if (clock.isDue(deadline, now)) {
+            timedOut();
+        } else if (clock.isDue(heardAt + SILENCE_LIMIT, now)) {
+            lost();
+        } else if (awaitsAnswer() && clock.isDue(probeAt, now)) {
+            probe(now);
+        } else if (clock.isDue(ackAt, now)) {
+            ackNow();
+        }
+    }
+
+    void timedOut() {
+        abort(pastDeadline());
+    }
+
+    /** Ends the call on this side, and tells the other. */
+    final void abort(CallException reason) {
+        detach(call -> Optional.of(new CallMessage.Cancel(call, reason.code())));
+        end(Optional.of(reason));
+    }
+
+    final void end(Optional<CallException> reason) {
+        if (!isOver) {
+            isOver = true;
+            failure = reason.orElse(null);
+            signal();
+            ended();
+        }
+    }
+
+    final boolean isOver() {
+        return isOver;
+    }
+
+    final Optional<CallException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /** Takes a part that is waiting, which makes space in the other side's window. */
+    final CallMessage.Part take() {
+        CallMessage.Part part = in.take();
+        if (route != null && !in.hasEnded()) {
+            ackSoon(clock.now());
+            if (in.isReportUrgent()) {
+                ackNow();
+            }
+        }
+        return part;
+    }
+
+    /** Returns whether a part fits into the window. If not, {@link #change} tells when to ask again. */
+    final boolean hasSpace(int length) {
+        awaitsSpace = !out.hasSpace(length);
+        if (awaitsSpace && route != null) {
+            wake(); // a reply may be held back
+        }
+        return !awaitsSpace;
+    }
+
+    /** Returns the event of the next change that a thread of the program may wait for. */
+    final CompletableFuture<Boolean> change() {
+        change = change == null ? new CompletableFuture<>() : change;
+        return change;
+    }
+
+    final void signal() {
+        if (change != null) {
+            change.complete(true);
+            change = null;
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.unibus.client.internal.call;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.protocol.message.MessageLimits;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+
+/** A call for the threads of its caller. */
+final class CallerHandle extends CallHandle implements OutgoingCall {
+    private final CallerSide side;
+    private final Runnable flush;
+
+    CallerHandle(CallerSide side, Runnable flush) {
+        super(side, flush);
+        this.side = side;
+        this.flush = flush;
+    }
+
+    @Override
+    public void finish() {
+        flushOutput();
+        outputClosed();
+    }
+
+    @Override
+    void outputClosed() {
+        synchronized (clock) {
+            side.out.end("", "");
+            side.wake();
+        }
+        flush.run();
+    }
+
+    @Override
+    CallException tooLarge() {
+        abort(WholeBody.tooLarge());
+        return WholeBody.tooLarge();
+    }
+
+    @Override
+    public Optional<InstanceInfo> worker() {
+        synchronized (clock) {
+            return side.worker();
+        }
+    }
+
+    /** Sends the bytes of a stream as they come, and closes it. Cancels the call if it cannot be read. */
+    void sendAll(InputStream source, boolean finishes) {
+        byte[] buffer = new byte[MessageLimits.MAX_PART_BYTES];
+        try (source) {
+            for (int length = source.read(buffer); length >= 0; length = source.read(buffer)) {
+                sendFirst(buffer, length);
+            }
+            if (finishes) {
+                finish();
+            }
+        } catch (IOException | RuntimeException e) { // also when the call is over, which this does not change
+            CallException reason = new CallException(CallException.CANCELLED, "the body could not be read: " + e);
+            reason.initCause(e);
+            abort(reason);
+        }
+    }
+
+    /** Waits for the end of a call whose reply is read whole. */
+    CallReply awaitReply() {
+        await(side::isOver);
+        return side.reply();
+    }
+}

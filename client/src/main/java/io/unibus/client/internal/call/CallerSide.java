@@ -1,0 +1,255 @@
+package io.unibus.client.internal.call;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.internal.presence.KnownInstance;
+import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.protocol.frame.InstanceId;
+import io.unibus.protocol.message.CallId;
+import io.unibus.protocol.message.CallMessage;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The caller's end of a call. It goes from one worker to the next as long as no handler can have run, or it is idempotent. */
+final class CallerSide extends CallSide {
+    /** Bounds a search in which workers keep coming and going. */
+    private static final int MOST_ATTEMPTS = 256;
+
+    private final CallRequest request;
+    private final Consumer<CallerSide> seekWorker;
+    private final Consumer<CallerSide> onEnd;
+    /** The workers that have refused the call or lost it. */
+    private final Set<InstanceId> tried = new HashSet<>();
+
+    /** The reply so far, if the program takes it whole. */
+    private Optional<WholeBody> reply;
+
+    private Optional<KnownInstance> worker = Optional.empty();
+    private Optional<InstanceInfo> workerInfo = Optional.empty();
+    /** The error to report if no further worker is found. */
+    private Optional<CallException> setback = Optional.empty();
+
+    private int attempts;
+    private int openings;
+    private long firstFrame;
+    private boolean owesOpening;
+    private boolean wasHeard;
+
+    /**
+     * @param seekWorker finds the next worker, or ends the call
+     * @param onEnd called with the monitor
+     */
+    CallerSide(
+            PresenceClock clock,
+            CallRequest request,
+            boolean isReadWhole,
+            Consumer<CallerSide> seekWorker,
+            Consumer<CallerSide> onEnd) {
+        super(clock, request.timeout().orElse(isReadWhole ? CallRequest.DEFAULT_TIMEOUT : Duration.ZERO));
+        this.request = request;
+        this.reply = isReadWhole ? Optional.of(new WholeBody()) : Optional.empty();
+        this.seekWorker = seekWorker;
+        this.onEnd = onEnd;
+    }
+
+    /** Adds the request's body if it is text or bytes. Call it before the side is shared. */
+    void addBody(boolean finishes) {
+        request.body().ifPresent(body -> {
+            List<ByteBuffer> pieces = CallOutflow.pieces(ByteBuffer.wrap(body.bytes()));
+            for (int i = 0; i < pieces.size(); i++) {
+                out.add(body.type(), i < pieces.size() - 1, pieces.get(i));
+            }
+        });
+        if (finishes) {
+            out.end("", "");
+        }
+        if (request.isIdempotent()) {
+            out.keepForRestart();
+        }
+    }
+
+    CallRequest request() {
+        return request;
+    }
+
+    /** Returns whether an instance may get this call. */
+    boolean accepts(KnownInstance instance) {
+        return instance.takesCallsTo(request.service())
+                && !tried.contains(instance.address().id())
+                && (request.workers().isEmpty()
+                        || request.workers().contains(instance.address().endpoint()));
+    }
+
+    /** Returns whether a worker has said that it takes no further call now. */
+    boolean wasBusy() {
+        return setback.filter(last -> last.code().equals(CallException.BUSY)).isPresent();
+    }
+
+    Optional<InstanceInfo> worker() {
+        return workerInfo;
+    }
+
+    /** Begins an attempt with a worker, to whose channel it was attached. */
+    void begin(KnownInstance chosen) {
+        worker = Optional.of(chosen);
+        workerInfo = Optional.of(chosen.info());
+        attempts++;
+        owesOpening = true;
+        wake();
+    }
+
+    @Override
+    void drainTo(FrameDraft frame, CallId call, long now) {
+        if (owesOpening) {
+            long millisLeft = deadline == PresenceClock.NEVER ? 0 : Math.max(1, (deadline - now) / 1_000_000);
+            frame.add(new CallMessage.Open(call, request.service(), millisLeft, request.headers()));
+            frame.wantsBounce = true;
+            firstFrame = frame.number;
+            openings++;
+            owesOpening = false;
+        }
+        super.drainTo(frame, call, now);
+    }
+
+    @Override
+    void receive(CallMessage message, long now) {
+        wasHeard = true;
+        owesOpening = false;
+        super.receive(message, now);
+    }
+
+    @Override
+    boolean awaitsAnswer() {
+        return !wasHeard || super.awaitsAnswer();
+    }
+
+    @Override
+    void probe(long now) {
+        owesOpening = !wasHeard;
+        super.probe(now);
+    }
+
+    @Override
+    void partArrived() {
+        if (reply.isEmpty()) {
+            super.partArrived();
+        } else if (!reply.get().add(take())) {
+            abort(WholeBody.tooLarge());
+        }
+    }
+
+    @Override
+    void otherEnded(CallMessage.End end) {
+        detach(call -> Optional.of(in.acknowledge(call)));
+        if (end.code().isEmpty()) {
+            end(Optional.empty());
+            return;
+        }
+        CallException error = new CallException(end.code(), end.text());
+        boolean isRefusal = end.code().equals(CallException.BUSY) || end.code().equals(CallException.UNKNOWN_SERVICE);
+        if (isRefusal && end.number() == 1) {
+            moveOn(error);
+        } else {
+            end(Optional.of(error.ran() == CallException.Ran.NO ? mayHaveRun().orElse(error) : error));
+        }
+    }
+
+    /**
+     * Handles the server's word that nobody listened to the worker's inbox when it got a frame.
+     *
+     * @param hasAlternative whether another worker could get the call
+     */
+    void bounced(long frame, boolean hasAlternative) {
+        if (!wasHeard && (openings == 0 || (openings == 1 && firstFrame == frame))) {
+            detach(call -> Optional.of(new CallMessage.Cancel(call, CallException.CANCELLED)));
+            seekAgain();
+        } else if (hasAlternative && mayRepeat()) {
+            lost();
+        }
+    }
+
+    @Override
+    void lost() {
+        CallException error = new CallException(
+                CallException.PEER_LOST, "the worker of " + request.service() + " does not answer any more");
+        worker.ifPresent(instance -> instance.suspect(true));
+        if (openings == 0) {
+            abort(withoutWorker(false));
+        } else if (mayRepeat()) {
+            detach(call -> Optional.of(new CallMessage.Cancel(call, CallException.PEER_LOST)));
+            moveOn(error);
+        } else {
+            abort(error);
+        }
+    }
+
+    private boolean mayRepeat() {
+        return request.isIdempotent() && out.canRestart() && (reply.isPresent() || !in.wasRead());
+    }
+
+    private void moveOn(CallException error) {
+        worker.ifPresent(instance -> tried.add(instance.address().id()));
+        if (mayHaveRun().isEmpty() && (!wasBusy() || error.ran() != CallException.Ran.NO)) {
+            setback = Optional.of(error);
+        }
+        seekAgain();
+    }
+
+    private Optional<CallException> mayHaveRun() {
+        return setback.filter(earlier -> earlier.ran() != CallException.Ran.NO);
+    }
+
+    private void seekAgain() {
+        if (attempts == MOST_ATTEMPTS || !out.canRestart()) {
+            abort(withoutWorker(true));
+            return;
+        }
+        out.restart();
+        in = new CallInflow();
+        reply = reply.map(partial -> new WholeBody());
+        worker = Optional.empty();
+        workerInfo = Optional.empty();
+        openings = 0;
+        wasHeard = false;
+        seekWorker.accept(this);
+    }
+
+    /** Returns the error of a call that no worker has now. It denies that a handler ran only if none can have. */
+    CallException withoutWorker(boolean couldAsk) {
+        String who = request.workers().isEmpty() ? "nobody" : "none of the named members";
+        return setback.orElseGet(() -> new CallException(
+                CallException.NO_WORKER,
+                couldAsk
+                        ? who + " offers " + request.service() + " in this room now: `unibus who` shows who is there"
+                        : "no worker of " + request.service() + " was reached in time: is a node of the bus running?"));
+    }
+
+    @Override
+    void timedOut() {
+        abort(openings == 0 ? withoutWorker(false) : pastDeadline());
+    }
+
+    @Override
+    void ended() {
+        onEnd.accept(this);
+    }
+
+    /**
+     * Returns the whole reply of a call that is over.
+     *
+     * @throws CallException when it has failed
+     */
+    CallReply reply() {
+        if (failure().isPresent()) {
+            throw failure().get();
+        }
+        return new CallReply(workerInfo.orElseThrow(), reply.orElseThrow().toPart());
+    }
+}

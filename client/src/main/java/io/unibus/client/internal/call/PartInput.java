@@ -1,0 +1,57 @@
+package io.unibus.client.internal.call;
+
+import io.unibus.client.CallException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The bytes of the parts of a call as a stream. Not thread-safe. */
+final class PartInput extends InputStream {
+    private final Supplier<Optional<ByteBuffer>> parts;
+    private ByteBuffer current = ByteBuffer.allocate(0);
+
+    /** @param parts waits for the next part; empty after the last one */
+    PartInput(Supplier<Optional<ByteBuffer>> parts) {
+        this.parts = parts;
+    }
+
+    /** Waits for bytes, and returns false at the end. */
+    private boolean fill() throws IOException {
+        try {
+            while (!current.hasRemaining()) {
+                Optional<ByteBuffer> next = parts.get();
+                if (next.isEmpty()) {
+                    return false;
+                }
+                current = next.get();
+            }
+            return true;
+        } catch (CallException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public int read() throws IOException {
+        return fill() ? Byte.toUnsignedInt(current.get()) : -1;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        Objects.checkFromIndexSize(offset, length, target.length);
+        if (length > 0 && !fill()) {
+            return -1;
+        }
+        int read = Math.min(length, current.remaining());
+        current.get(target, offset, read);
+        return read;
+    }
+
+    @Override
+    public int available() {
+        return current.remaining();
+    }
+}

@@ -1,0 +1,392 @@
+package io.unibus.client.internal.call;
+
+import io.unibus.client.CallException;
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.call.CallHandler;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.call.PresenceEvent;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.bus.BusSession;
+import io.unibus.client.internal.chain.RoomEpochs;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.presence.AnnouncementCipher;
+import io.unibus.client.internal.presence.InstanceRoster;
+import io.unibus.client.internal.presence.KnownInstance;
+import io.unibus.client.internal.presence.PresenceAnnouncer;
+import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.client.internal.presence.PresenceWatchers;
+import io.unibus.client.internal.receive.LaneReports;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.frame.InstanceKey;
+import io.unibus.protocol.message.Announcement;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * The calls and the presence of this client in an encrypted room. It begins with their first use, so that other rooms cost
+ * nothing. Thread-safe; closed by its room.
+ */
+public final class RoomCalls {
+    /** The number of instances of one endpoint with a channel, beyond which its calls are {@code busy}. */
+    static final int MOST_CALLING_INSTANCES = InstanceRoster.MOST_KNOWN / 2;
+
+    private static final Duration LINK_LIMIT = Duration.ofSeconds(5);
+
+    /**
+     * The parts of the room that calls need.
+     *
+     * @param permit returns the link on which the room is granted, unless its members are in doubt; {@link #wake} follows when
+     *     that changes
+     * @param fetchChain has the chain fetched
+     * @param onFailure receives a failure that must end the room
+     */
+    public record Parts(
+            RoomEpochs epochs,
+            EncryptedRoomCodec.FrameSigner signer,
+            ClientRuntime runtime,
+            BusSession session,
+            LaneReports reports,
+            Supplier<Optional<BusLink>> permit,
+            Runnable fetchChain,
+            Consumer<Throwable> onFailure) {}
+
+    private final Parts parts;
+    private final PresenceClock clock;
+    private final PresenceWatchers watchers;
+    private final InstanceRoster roster;
+    private final CallSubjects subjects;
+    private final LocalInstances instances;
+    private final PresenceAnnouncer announcer;
+    private final AnnouncementCipher announcements;
+    private final CallTransmitter transmitter;
+    private final CallReceiver receiver;
+    private final WorkerChooser chooser;
+    private final ServiceTable services;
+    private Optional<BusLink> lastLink = Optional.empty();
+    private Optional<CallException> closed = Optional.empty();
+
+    public RoomCalls(Parts parts) {
+        Supplier<ChainState> latest = parts.epochs()::sealingState;
+        this.parts = parts;
+        this.clock = new PresenceClock(parts.runtime(), this::tick, this::flush);
+        this.watchers = new PresenceWatchers(parts.runtime(), parts.reports()::handlerFailed, parts.onFailure());
+        this.roster = new InstanceRoster(clock, latest, watchers::tell);
+        this.subjects = new CallSubjects(parts.epochs().room(), parts.session(), this::wake);
+        LocalInstance first = newInstance();
+        this.instances = new LocalInstances(clock, first, this::nextInstance, over -> subjects.remove(over.inbox));
+        this.announcer = new PresenceAnnouncer(clock, roster, first.address());
+        this.announcements = new AnnouncementCipher(parts.epochs(), parts.signer(), parts.runtime());
+        this.transmitter = new CallTransmitter(clock, announcer, announcements, latest, this::link, this::arrived);
+        this.chooser =
+                new WorkerChooser(clock, roster, announcer, instances, () -> link().isPresent(), this::isVerifying);
+        this.services = new ServiceTable(clock, announcer, this::flush, parts.reports()::handlerFailed);
+        this.receiver = new CallReceiver(
+                new CallReceiver.Parts(
+                        clock,
+                        announcements,
+                        roster,
+                        announcer,
+                        instances,
+                        latest,
+                        parts.signer().random(),
+                        parts.reports(),
+                        parts.fetchChain(),
+                        chooser::review,
+                        this::flush),
+                parts.onFailure());
+    }
+
+    /** Subscribes on the bus. */
+    public void start() {
+        synchronized (clock) {
+            subjects.add(BusSubjects.announcements(parts.epochs().room()), message -> arrived(message.bytes()));
+            listen(instances.current());
+            clock.wakeAt(clock.now());
+        }
+    }
+
+    private LocalInstance newInstance() {
+        SecureRandom random = parts.signer().random();
+        InstanceKey key =
+                InstanceKey.generate(parts.epochs().room(), parts.signer().endpoint(), random);
+        return new LocalInstance(key, clock, new ChannelOwner(), random);
+    }
+
+    private LocalInstance nextInstance() {
+        LocalInstance next = newInstance();
+        listen(next);
+        announcer.replace(next.address());
+        return next;
+    }
+
+    private void listen(LocalInstance instance) {
+        subjects.add(instance.inbox, message -> arrived(message.bytes()));
+        subjects.add(instance.inbox + ".*", message -> bounced(instance, message.id()));
+    }
+
+    private final class ChannelOwner implements CallChannel.Owner {
+        @Override
+        public void ready(CallChannel channel) {
+            transmitter.ready(channel);
+        }
+
+        @Override
+        public void opened(WorkerSide call) {
+            services.admit(call, instances.current().channelsOf(call.caller().endpoint()) > MOST_CALLING_INSTANCES);
+        }
+    }
+
+    private void arrived(byte[] frame) {
+        receiver.arrived(frame);
+    }
+
+    private boolean isVerifying() {
+        return receiver.isVerifying();
+    }
+
+    private void bounced(LocalInstance instance, String replySubject) {
+        synchronized (clock) {
+            instance.channels().forEach(channel -> channel.bounced(replySubject, chooser::hasWorkerFor));
+        }
+        flush();
+    }
+
+    private Optional<BusLink> link() {
+        return parts.permit().get().filter(subjects::areGrantedOn);
+    }
+
+    private void flush() {
+        transmitter.flush();
+    }
+
+    private void tick() {
+        long now = clock.now();
+        roster.tick(now);
+        instances.tick(now);
+        announcer.tick(now);
+        chooser.review();
+    }
+
+    /** Sends what has waited for the link or the chain. Never blocks. */
+    public void wake() {
+        synchronized (clock) {
+            Optional<BusLink> link = link();
+            if (link.isPresent() && lastLink.isPresent() && !link.equals(lastLink)) {
+                announcer.reconnected();
+                chooser.reconnected();
+                instances.channels().forEach(CallChannel::reconnected);
+            }
+            lastLink = link.or(() -> lastLink);
+            chooser.review();
+        }
+        flush();
+        parts.runtime().signal();
+    }
+
+    /** Ends the calls with members that the chain no longer has. Never blocks. */
+    public void chainFetched() {
+        synchronized (clock) {
+            ChainState state = parts.epochs().sealingState();
+            roster.tick(clock.now());
+            for (CallChannel channel : instances.channels()) {
+                Endpoint other = channel.other.address().endpoint();
+                if (channel.hasCalls() && state.member(other).isEmpty()) {
+                    channel.abortAll(new CallException(CallException.REMOVED, other + " is no longer a member"));
+                }
+            }
+            receiver.chainFetched();
+        }
+        wake();
+    }
+
+    /** Offers a service, and waits until that was announced, for some seconds at most. */
+    public ServiceHandle serve(ServiceOffer offer, CallHandler handler) {
+        ServiceHandle service = whileOpen(() -> services.add(offer, handler));
+        boolean unused = parts.runtime().await(this::hasSentAll, LINK_LIMIT);
+        return service;
+    }
+
+    /** Announces that this client works on the jobs of a service, and returns the action that withdraws this. */
+    public Runnable announceJobs(ServiceOffer offer) {
+        Announcement.Service service =
+                new Announcement.Service(offer.name(), offer.description(), offer.concurrency(), true);
+        return whileOpen(() -> {
+            announcer.add(service);
+            return () -> {
+                synchronized (clock) {
+                    announcer.remove(service);
+                }
+                flush();
+            };
+        });
+    }
+
+    private <T> T whileOpen(Supplier<T> change) {
+        T result;
+        synchronized (clock) {
+            if (closed.isPresent()) {
+                throw new ClientClosedException(closed.get().getMessage());
+            }
+            result = change.get();
+        }
+        flush();
+        return result;
+    }
+
+    /** Makes a call, and waits for its whole reply. */
+    public CallReply request(CallRequest request) {
+        return begin(request, true, true, call -> {}).awaitReply();
+    }
+
+    /** Makes a call whose whole reply completes a future, on a thread of the client. Completing that earlier cancels the call. */
+    public CompletableFuture<CallReply> requestAsync(CallRequest request) {
+        CompletableFuture<CallReply> result = new CompletableFuture<>();
+        CallerHandle handle = begin(
+                request,
+                true,
+                true,
+                call -> parts.runtime()
+                        .executor(ClientRuntime.Work.CALLS)
+                        .execute(() -> call.failure()
+                                .ifPresentOrElse(result::completeExceptionally, () -> result.complete(call.reply()))));
+        var unused = result.exceptionally(failure -> {
+            handle.cancel();
+            return null;
+        });
+        return result;
+    }
+
+    /** @param finishes whether the request's body is all that this side sends */
+    public OutgoingCall open(CallRequest request, boolean finishes) {
+        return begin(request, false, finishes, call -> {});
+    }
+
+    private CallerHandle begin(CallRequest request, boolean isReadWhole, boolean finishes, Consumer<CallerSide> onEnd) {
+        CallerSide call = new CallerSide(clock, request, isReadWhole, chooser::seek, ended -> {
+            chooser.ended(ended);
+            onEnd.accept(ended);
+        });
+        call.addBody(finishes && request.source().isEmpty());
+        CallerHandle handle = whileOpen(() -> {
+            chooser.seek(call);
+            return new CallerHandle(call, this::flush);
+        });
+        request.source()
+                .ifPresent(source -> parts.runtime()
+                        .executor(ClientRuntime.Work.CALLS)
+                        .execute(() -> handle.sendAll(source, finishes)));
+        return handle;
+    }
+
+    /** Becomes present, and returns who is. The first time, waits until the others have had a second to answer. */
+    public List<InstanceInfo> present() {
+        var unused = whileOpen(() -> {
+            announcer.appear();
+            return true;
+        });
+        if (!parts.runtime().await(() -> rollCalledAt() != PresenceClock.NEVER, LINK_LIMIT)) {
+            throw new UnreachableException(
+                    "cannot ask who is in room " + parts.epochs().room() + ": no node answers");
+        }
+        Duration left = WorkerChooser.ANSWER_TIME.minusNanos(clock.now() - rollCalledAt());
+        if (!left.isNegative()) {
+            unused =
+                    parts.runtime().await(() -> false, left) || parts.runtime().await(this::hasVerifiedAll, LINK_LIMIT);
+        }
+        return known();
+    }
+
+    private long rollCalledAt() {
+        synchronized (clock) {
+            return announcer.rollCalledAt();
+        }
+    }
+
+    private boolean hasVerifiedAll() {
+        synchronized (clock) {
+            return !receiver.isVerifying();
+        }
+    }
+
+    /** Returns the instances that are present as far as is known now. Never blocks. */
+    public List<InstanceInfo> known() {
+        synchronized (clock) {
+            return roster.present().stream().map(KnownInstance::info).toList();
+        }
+    }
+
+    /** Becomes present, tells a handler who is and then each change, and returns the action that ends this. */
+    public Runnable watch(Consumer<PresenceEvent> handler) {
+        return whileOpen(() -> {
+            announcer.appear();
+            return watchers.add(handler, known());
+        });
+    }
+
+    /** Takes no further call, and says so. Those that run go on. */
+    public void leave() {
+        synchronized (clock) {
+            services.clear();
+            announcer.leave();
+        }
+        watchers.clear();
+        flush();
+    }
+
+    /** Returns whether no handler runs, and all callers have their replies. */
+    public boolean isIdle() {
+        synchronized (clock) {
+            return services.isIdle();
+        }
+    }
+
+    /** Returns whether there have been calls lately, so that a removal must not go unnoticed. */
+    public boolean hasChannels() {
+        synchronized (clock) {
+            return !instances.channels().isEmpty();
+        }
+    }
+
+    /** Returns whether nothing waits for the link. */
+    public boolean hasSentAll() {
+        synchronized (clock) {
+            return transmitter.isIdle();
+        }
+    }
+
+    /** Ends all calls and refuses further ones. Tells the other sides if the link still takes it. */
+    public void abortAll(CallException reason) {
+        synchronized (clock) {
+            closed = closed.or(() -> Optional.of(reason));
+            receiver.close();
+            chooser.abortAll(reason);
+            instances.channels().forEach(channel -> channel.abortAll(reason));
+        }
+        leave();
+    }
+
+    /** Ends all calls, unsubscribes, and wipes the keys. */
+    public void close(CallException reason) {
+        abortAll(reason);
+        synchronized (clock) {
+            clock.stop();
+            instances.close();
+            subjects.remove("");
+        }
+        announcements.close();
+    }
+}

@@ -1,0 +1,192 @@
+package io.unibus.client.internal.call;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallHandler;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.presence.PresenceAnnouncer;
+import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.message.Announcement;
+import io.unibus.protocol.message.CallMessage;
+import io.unibus.protocol.message.MessageLimits;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The services of this client in a room: takes or refuses their calls, and runs the handlers. Thread-safe. */
+final class ServiceTable {
+    /** The memory of ended calls that one member has not acknowledged, from which on its next call is {@code busy}. */
+    private static final long MOST_HELD_BYTES = 16 << 20;
+
+    private static final int CALL_OVERHEAD = 1_024;
+
+    private final PresenceClock clock;
+    private final PresenceAnnouncer announcer;
+    private final Runnable flush;
+    private final Consumer<Throwable> onHandlerFailed;
+    private final Map<String, Service> services = new HashMap<>();
+    private final Map<Endpoint, Long> heldBytes = new HashMap<>();
+    private int running;
+
+    private final class Service implements ServiceHandle {
+        final ServiceOffer offer;
+        final CallHandler handler;
+        final Announcement.Service announced;
+        int handlers;
+
+        Service(ServiceOffer offer, CallHandler handler) {
+            this.offer = offer;
+            this.handler = handler;
+            this.announced = new Announcement.Service(offer.name(), offer.description(), offer.concurrency(), false);
+        }
+
+        @Override
+        public boolean awaitIdle(Duration limit) {
+            return clock.runtime().await(this::isIdle, limit);
+        }
+
+        private boolean isIdle() {
+            synchronized (clock) {
+                return handlers == 0;
+            }
+        }
+
+        @Override
+        public void close() {
+            synchronized (clock) {
+                if (services.remove(offer.name(), this)) {
+                    announcer.remove(announced);
+                }
+            }
+            flush.run();
+        }
+    }
+
+    ServiceTable(
+            PresenceClock clock, PresenceAnnouncer announcer, Runnable flush, Consumer<Throwable> onHandlerFailed) {
+        this.clock = clock;
+        this.announcer = announcer;
+        this.flush = flush;
+        this.onHandlerFailed = onHandlerFailed;
+    }
+
+    /** Adds a service. Call it with the monitor. */
+    ServiceHandle add(ServiceOffer offer, CallHandler handler) {
+        Service service = new Service(offer, handler);
+        announcer.add(service.announced);
+        services.put(offer.name(), service);
+        return service;
+    }
+
+    /** Takes no further call. Call it with the monitor. */
+    void clear() {
+        services.clear();
+    }
+
+    /** Returns whether no handler runs, and all callers have their replies. Call it with the monitor. */
+    boolean isIdle() {
+        return running == 0 && heldBytes.isEmpty();
+    }
+
+    /**
+     * Starts the handler of a call, or refuses it. Call it with the monitor.
+     *
+     * @param isCrowded whether the caller's endpoint has too many instances
+     */
+    void admit(WorkerSide call, boolean isCrowded) {
+        String name = call.opening().service();
+        Endpoint caller = call.caller().endpoint();
+        Service service = services.get(name);
+        if (heldBytes.getOrDefault(caller, 0L) > MOST_HELD_BYTES) {
+            String text = "the worker holds too many replies that this member has not fetched";
+            call.detach(id -> Optional.of(new CallMessage.End(id, 1, CallException.BUSY, text)));
+        } else if (service == null) {
+            finish(call, CallException.UNKNOWN_SERVICE, "the worker no longer offers " + name);
+        } else if (!service.offer.allows(caller)) {
+            finish(call, CallException.NOT_ALLOWED, "the worker does not offer " + name + " to " + caller);
+        } else if (isCrowded) {
+            finish(
+                    call,
+                    CallException.BUSY,
+                    "too many instances of " + caller + " have called lately: try again later");
+        } else if (service.handlers >= service.offer.concurrency()) {
+            finish(call, CallException.BUSY, "all workers of " + name + " are busy: try again later");
+        } else {
+            service.handlers++;
+            running++;
+            clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> run(service, call));
+        }
+    }
+
+    private void run(Service service, WorkerSide call) {
+        boolean isWanted;
+        synchronized (clock) {
+            isWanted = !call.isOver();
+            call.runOn(Thread.currentThread());
+        }
+        Optional<Throwable> thrown = isWanted ? handle(service.handler, call) : Optional.empty();
+        Optional<CallException> error = thrown.map(ServiceTable::errorFor);
+        synchronized (clock) {
+            call.runOn(null);
+            boolean unused = Thread.interrupted();
+            service.handlers--; // before the end goes out, so that the caller's next call finds the place free
+            running--;
+            isWanted = !call.isOver();
+            if (isWanted) {
+                finish(
+                        call,
+                        error.map(CallException::code).orElse(""),
+                        error.map(CallException::getMessage).orElse(""));
+            }
+        }
+        flush.run();
+        clock.runtime().signal();
+        if (isWanted) {
+            thrown.filter(failure -> ownError(failure).isEmpty()).ifPresent(onHandlerFailed);
+        }
+    }
+
+    private Optional<Throwable> handle(CallHandler handler, WorkerSide call) {
+        WorkerHandle handle = new WorkerHandle(call, flush);
+        try {
+            try {
+                handler.handle(handle);
+            } finally {
+                handle.flushOutput();
+            }
+            return Optional.empty();
+        } catch (Throwable e) {
+            return Optional.of(e);
+        }
+    }
+
+    /** Returns the error that a handler has chosen. That of a call which the handler made may deny that anything ran. */
+    private static Optional<CallException> ownError(Throwable thrown) {
+        return thrown instanceof CallException error && error.ran() == CallException.Ran.YES
+                ? Optional.of(error)
+                : Optional.empty();
+    }
+
+    /** Returns what the caller is told. The message of any other exception may hold secrets of the worker. */
+    private static CallException errorFor(Throwable thrown) {
+        String cause = thrown instanceof CallException nested
+                ? "a call that ended as " + nested.code()
+                : thrown.getClass().getName();
+        return ownError(thrown)
+                .orElseGet(() -> new CallException(CallException.FAILED, "the handler has failed with " + cause));
+    }
+
+    private void finish(WorkerSide call, String code, String text) {
+        Endpoint caller = call.caller().endpoint();
+        long held = CALL_OVERHEAD + call.out.heldBytes();
+        heldBytes.merge(caller, held, Long::sum);
+        call.finish(code, text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH)), () -> {
+            heldBytes.computeIfPresent(caller, (same, sum) -> sum == held ? null : sum - held);
+            clock.runtime().signal();
+        });
+    }
+}

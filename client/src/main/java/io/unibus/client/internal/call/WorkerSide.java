@@ -1,0 +1,87 @@
+package io.unibus.client.internal.call;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.protocol.message.CallMessage;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The worker's end of a call. It stays in its channel after the handler has returned, until the caller has everything. */
+final class WorkerSide extends CallSide {
+    private final CallMessage.Open opening;
+    private final InstanceInfo caller;
+    private @Nullable Thread handler;
+    private Runnable onEnd = () -> {};
+
+    WorkerSide(PresenceClock clock, CallMessage.Open opening, InstanceInfo caller) {
+        super(clock, Duration.ofMillis(opening.millisLeft()));
+        this.opening = opening;
+        this.caller = caller;
+    }
+
+    CallMessage.Open opening() {
+        return opening;
+    }
+
+    InstanceInfo caller() {
+        return caller;
+    }
+
+    /** Names the thread to interrupt when the call ends; null once the handler has returned. */
+    void runOn(@Nullable Thread thread) {
+        handler = thread;
+    }
+
+    /**
+     * Sends the end of a call that is not over.
+     *
+     * @param code empty for success
+     * @param released called when the side no longer holds the reply
+     */
+    void finish(String code, String text, Runnable released) {
+        onEnd = released;
+        while (in.hasWaiting()) {
+            CallMessage.Part unused = in.take();
+        }
+        out.end(code, text);
+        signal();
+        wake();
+    }
+
+    @Override
+    void receive(CallMessage message, long now) {
+        // Parts after the end are not acknowledged, so that a caller keeps them for the next worker.
+        if (!out.hasEnded() || !(message instanceof CallMessage.Part)) {
+            super.receive(message, now);
+        }
+    }
+
+    @Override
+    void acknowledged(CallMessage.Ack ack, long now) {
+        super.acknowledged(ack, now);
+        if (out.hasEnded() && out.isAcknowledged()) {
+            detach(call -> Optional.empty());
+            end(Optional.empty());
+        }
+    }
+
+    @Override
+    void otherEnded(CallMessage.End end) {
+        signal();
+    }
+
+    @Override
+    void lost() {
+        abort(new CallException(CallException.PEER_LOST, "the caller does not answer any more"));
+    }
+
+    @Override
+    void ended() {
+        if (handler != null) {
+            handler.interrupt();
+        }
+        onEnd.run();
+    }
+}

@@ -1,0 +1,46 @@
+package io.unibus.client.internal.presence;
+
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.call.ServiceInfo;
+import io.unibus.protocol.frame.InstanceAddress;
+
+/** An instance whose signed announcement was verified, or one of this client. Guarded by the {@link PresenceClock}. */
+public final class KnownInstance {
+    private final InstanceAddress address;
+    InstanceInfo info;
+    /** The epoch and number of the frame with its latest announcement. */
+    long epoch;
+
+    long number;
+    long announcedAt;
+    long goneAt;
+    private boolean isSuspected;
+
+    KnownInstance(InstanceAddress address, InstanceInfo info) {
+        this.address = address;
+        this.info = info;
+    }
+
+    public InstanceAddress address() {
+        return address;
+    }
+
+    public InstanceInfo info() {
+        return info;
+    }
+
+    /** Notes whether it seems to be unreachable. If so, it gets no call until it is heard again. */
+    public void suspect(boolean isUnreachable) {
+        isSuspected = isUnreachable;
+    }
+
+    /** Returns whether it should get a call to a service. */
+    public boolean takesCallsTo(String service) {
+        for (ServiceInfo offered : info.services()) {
+            if (!offered.takesJobs() && offered.name().equals(service)) {
+                return !isSuspected;
+            }
+        }
+        return false;
+    }
+}

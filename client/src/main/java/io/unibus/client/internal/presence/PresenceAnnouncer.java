@@ -1,0 +1,192 @@
+package io.unibus.client.internal.presence;
+
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.frame.InstanceAddress;
+import io.unibus.protocol.frame.InstanceId;
+import io.unibus.protocol.message.Announcement;
+import io.unibus.protocol.message.MessageLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides what this client announces in a room, and when. It is present once it has served or asked for presence. Announcements
+ * wait here until they can be sealed, and say what is true then. Guarded by the {@link PresenceClock}.
+ */
+public final class PresenceAnnouncer {
+    private static final Duration INTERVAL = Duration.ofSeconds(15);
+    /** The time that each present instance adds, so that a room never has more than five announcements a second. */
+    private static final Duration SHARE = Duration.ofMillis(200);
+
+    private static final double JITTER = 0.2;
+
+    /** An announcement that is to be sealed and published. */
+    public record Outgoing(String subject, Announcement announcement) {}
+
+    private sealed interface Due {}
+
+    private record DueHere(String subject, InstanceAddress instance) implements Due {}
+
+    private record DueWho(Optional<String> service, Optional<InstanceId> instance) implements Due {}
+
+    private final PresenceClock clock;
+    private final InstanceRoster roster;
+    private final String toAll;
+    private final List<Announcement.Service> services = new ArrayList<>();
+    private final Set<Due> due = new LinkedHashSet<>();
+    private InstanceAddress current;
+    private boolean isPresent;
+    private boolean leaves;
+    private long nextAt = PresenceClock.NEVER;
+    private long rollCalledAt = PresenceClock.NEVER;
+
+    public PresenceAnnouncer(PresenceClock clock, InstanceRoster roster, InstanceAddress first) {
+        this.clock = clock;
+        this.roster = roster;
+        this.toAll = BusSubjects.announcements(first.room());
+        this.current = first;
+    }
+
+    /** Becomes present, and asks who else is, unless it has before. */
+    public void appear() {
+        if (!isPresent) {
+            isPresent = true;
+            announce();
+            ask(Optional.empty(), Optional.empty());
+        }
+    }
+
+    /**
+     * Adds a service.
+     *
+     * @throws IllegalStateException when this client offers it already, or 32 others
+     */
+    public void add(Announcement.Service service) {
+        if (services.stream().anyMatch(s -> s.name().equals(service.name()) && s.takesJobs() == service.takesJobs())) {
+            throw new IllegalStateException("this client offers " + service.name() + " in room " + current.room()
+                    + " already: close that first");
+        }
+        if (services.size() == MessageLimits.MAX_SERVICES) {
+            throw new IllegalStateException(
+                    "a client offers at most " + MessageLimits.MAX_SERVICES + " services in a room");
+        }
+        services.add(service);
+        appear();
+        announce();
+    }
+
+    public void remove(Announcement.Service service) {
+        services.remove(service);
+        announce();
+    }
+
+    /** Says that this client takes no further call. */
+    public void leave() {
+        if (!leaves) {
+            leaves = true;
+            announce();
+        }
+    }
+
+    /** Announces another instance from now on, and then that the previous one leaves. */
+    public void replace(InstanceAddress next) {
+        InstanceAddress previous = current;
+        current = next;
+        announce();
+        announce(previous);
+    }
+
+    /** Repeats what others may have missed while there was no link, and asks for what this client may have. */
+    public void reconnected() {
+        announce();
+        if (isPresent) {
+            ask(Optional.empty(), Optional.empty());
+        }
+    }
+
+    private void announce() {
+        announce(current);
+        double share = 1 - JITTER * clock.runtime().jitter();
+        nextAt = isPresent && !leaves ? clock.now() + (long) (interval().toNanos() * share) : PresenceClock.NEVER;
+        clock.wakeAt(nextAt);
+    }
+
+    private void announce(InstanceAddress instance) {
+        if (isPresent) {
+            roster.noteOwn(instance, hereOf(instance));
+            due.add(new DueHere(toAll, instance));
+        }
+    }
+
+    private Duration interval() {
+        Duration shares = SHARE.multipliedBy(roster.present().size());
+        return shares.compareTo(INTERVAL) > 0 ? shares : INTERVAL;
+    }
+
+    /** Returns what an instance of this client says of itself now. */
+    public Announcement.Here hereOf(InstanceAddress instance) {
+        boolean isOver = leaves || !instance.id().equals(current.id());
+        return new Announcement.Here(
+                instance.key(),
+                isPresent ? interval().toMillis() : 0,
+                isOver,
+                isOver ? List.of() : List.copyOf(services));
+    }
+
+    /** Asks the instances that offer a service, or one instance, or all that are present. */
+    public void ask(Optional<String> service, Optional<InstanceId> instance) {
+        due.add(new DueWho(service, instance));
+    }
+
+    /**
+     * Answers a question if it concerns this client.
+     *
+     * @param named the instance of this client that it names, if any
+     */
+    public void answer(Endpoint asker, Announcement.Who who, Optional<InstanceAddress> named) {
+        String inbox = BusSubjects.inbox(asker, current.room(), who.asker().toString());
+        boolean offers = who.service()
+                .map(name -> services.stream().anyMatch(one -> one.name().equals(name)))
+                .orElse(true);
+        if (who.instance().isPresent()) {
+            named.ifPresent(instance -> due.add(new DueHere(inbox, instance)));
+        } else if (isPresent && !leaves && offers) {
+            due.add(new DueHere(inbox, current));
+        }
+    }
+
+    public void tick(long now) {
+        if (clock.isDue(nextAt, now)) {
+            announce();
+        }
+    }
+
+    public boolean hasDue() {
+        return !due.isEmpty();
+    }
+
+    /** Returns the time at which all who are present were first asked; {@link PresenceClock#NEVER} before that. */
+    public long rollCalledAt() {
+        return rollCalledAt;
+    }
+
+    /** Removes and returns the next announcement. Call it only if {@link #hasDue}. */
+    public Outgoing take() {
+        Iterator<Due> first = due.iterator();
+        Due next = first.next();
+        first.remove();
+        if (next instanceof DueHere here) {
+            return new Outgoing(here.subject(), hereOf(here.instance()));
+        }
+        DueWho who = (DueWho) next;
+        if (who.service().isEmpty() && who.instance().isEmpty()) {
+            rollCalledAt = Math.min(rollCalledAt, clock.now());
+        }
+        return new Outgoing(toAll, new Announcement.Who(current.id(), who.service(), who.instance()));
+    }
+}
