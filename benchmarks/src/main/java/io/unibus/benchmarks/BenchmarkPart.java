@@ -16,6 +16,7 @@ enum BenchmarkPart {
     ACCESS,
     FRAMES,
     CLIENT,
+    CALLS,
     HISTORY;
 
     static Optional<BenchmarkPart> find(String label) {
@@ -44,6 +45,7 @@ enum BenchmarkPart {
             case ACCESS -> new AccessBenchmark(run).run();
             case FRAMES -> new FrameBenchmark(run).run();
             case CLIENT -> new ClientBenchmark(run).run();
+            case CALLS -> new CallBenchmark(run).run();
             case HISTORY -> new HistoryBenchmark(run).run();
         }
     }

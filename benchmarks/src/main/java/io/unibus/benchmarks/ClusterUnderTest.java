@@ -48,7 +48,12 @@ final class ClusterUnderTest implements RunningBus {
 
     @Override
     public URI url() {
-        return URI.create("http://" + network + ".1:8420");
+        return url(1);
+    }
+
+    /** Returns the URL of a node, 1 to 3. */
+    URI url(int node) {
+        return URI.create("http://" + network + "." + node + ":8420");
     }
 
     @Override

@@ -8,6 +8,7 @@ enum MeasureUnit {
     MICROS("µs"),
     MEBIBYTES("MiB"),
     BYTES("B"),
+    PERCENT("%"),
     COUNT("");
 
     private final String symbol;

@@ -1,0 +1,177 @@
+package io.unibus.benchmarks;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicReference;
+import io.unibus.client.BusRoom;
+import io.unibus.client.call.CallRequest;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import java.util.function.Function;
+import java.io.IOException;
+import io.unibus.client.Identity;
+import java.util.List;
+import io.unibus.protocol.frame.MessageType;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.security.SecureRandom;
+import java.util.concurrent.Semaphore;
+import io.unibus.client.call.ServiceOffer;
+import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.net.URI;
+import io.unibus.client.UnibusClient;
+import io.nats.client.Dispatcher;
+
+/** Measures calls in turns with bare requests of jnats on the same servers, and jobs, and what idle presence costs. */
+final class CallBenchmark {
+    private static final String BARE = "bare jnats";
+    private static final int BYTES = 1_024;
+    private static final int IN_FLIGHT = 64;
+    private static final int TURNS = 5;
+    private static final Duration WARM_UP = Duration.ofSeconds(4);
+    private static final int INSTANCES = 100;
+    /** Two announcements of each instance. */
+    private static final Duration IDLE_TIME = Duration.ofSeconds(40);
+
+    private final BenchmarkRun run;
+    private final Duration turn;
+
+    /** One way to make a round trip. */
+    private record Requests(Callable<?> blocking, Supplier<CompletableFuture<?>> async) {}
+
+    private record Turn(double perSecond, double medianMicros, double p99Micros) {
+        static Turn of(long[] nanos, int count, long elapsed) {
+            Arrays.sort(nanos, 0, count);
+            return new Turn(count * 1e9 / elapsed, nanos[count / 2] / 1e3, nanos[count * 99 / 100] / 1e3);
+        }
+    }
+
+    CallBenchmark(BenchmarkRun run) {
+        this.run = run;
+        this.turn = Duration.ofSeconds(run.options().seconds()).dividedBy(TURNS);
+    }
+
+    void run() throws Exception {
+        try (NodeUnderTest node = run.startNode("node")) {
+            try (CallPeers peers = new CallPeers(node.url(), node.url())) {
+                measureRequests("one node", peers, WARM_UP);
+            }
+            BodyBenchmark.measure(run, node.url());
+            measureIdlePresence(node.url());
+        }
+        try (ClusterUnderTest cluster =
+                        ClusterUnderTest.start(run.root(), run.scratch().child("cluster"));
+                CallPeers peers = new CallPeers(cluster.url(), cluster.url(2))) {
+            measureRequests("two nodes", peers, turn);
+        }
+    }
+
+    private void measureRequests(String where, CallPeers peers, Duration warmUp) throws Exception {
+        byte[] data = MessagePath.randomBytes(BYTES);
+        CallRequest echo = CallRequest.to("echo").bytes(MessageType.BYTES, data);
+        peers.worker.serve(
+                ServiceOffer.named("echo").concurrency(IN_FLIGHT), call -> call.reply(MessageType.BYTES, call.bytes()));
+        Dispatcher dispatcher = peers.bareWorker.createDispatcher(
+                request -> peers.bareWorker.publish(request.getReplyTo(), request.getData()));
+        dispatcher.subscribe("raw.echo");
+        peers.bareWorker.flush(MessagePath.LIMIT);
+        Requests calls = new Requests(() -> peers.caller.request(echo), () -> peers.caller.requestAsync(echo));
+        Requests bare = new Requests(
+                () -> Objects.requireNonNull(peers.bareCaller.request("raw.echo", data, MessagePath.LIMIT)),
+                () -> peers.bareCaller.request("raw.echo", data));
+        for (int inFlight : List.of(IN_FLIGHT, 1)) {
+            var unused = List.of(take(calls, inFlight, warmUp), take(bare, inFlight, warmUp));
+            String what = "calls of 1 KiB, " + where + ", " + inFlight + " in flight";
+            run.eachRound(what, round -> {
+                List<Turn> own = new ArrayList<>();
+                List<Turn> theirs = new ArrayList<>();
+                for (int i = 0; i < TURNS; i++) {
+                    own.add(take(calls, inFlight, turn));
+                    theirs.add(take(bare, inFlight, turn));
+                }
+                compare(what, MeasureUnit.PER_SECOND, own, theirs, Turn::perSecond);
+                compare(what + ", p50", MeasureUnit.MICROS, own, theirs, Turn::medianMicros);
+                compare(what + ", p99", MeasureUnit.MICROS, own, theirs, Turn::p99Micros);
+            });
+        }
+    }
+
+    private void compare(String what, MeasureUnit unit, List<Turn> own, List<Turn> bare, Function<Turn, Double> figure) {
+        run.report()
+                .compare(
+                        what,
+                        unit,
+                        Stats.of(own.stream().map(figure).toList()).median(),
+                        BARE,
+                        Stats.of(bare.stream().map(figure).toList()).median());
+    }
+
+    /** Keeps some requests in flight for a time, or for a million requests. */
+    private static Turn take(Requests requests, int inFlight, Duration time) throws Exception {
+        long[] nanos = new long[1_000_000];
+        Semaphore places = new Semaphore(inFlight);
+        AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
+        int count = 0;
+        long begin = System.nanoTime();
+        for (; count < nanos.length && System.nanoTime() - begin < time.toNanos(); count++) {
+            acquire(places, 1);
+            int index = count;
+            long sent = System.nanoTime();
+            CompletableFuture<?> reply = inFlight == 1
+                    ? CompletableFuture.completedFuture(requests.blocking().call())
+                    : requests.async().get();
+            var unused = reply.whenComplete((result, failure) -> {
+                nanos[index] = System.nanoTime() - sent;
+                failed.compareAndSet(null, failure);
+                places.release();
+            });
+        }
+        acquire(places, inFlight);
+        if (failed.get() != null) {
+            throw new IOException("a request has failed", failed.get());
+        }
+        return Turn.of(nanos, count, System.nanoTime() - begin);
+    }
+
+    static void acquire(Semaphore places, int count) throws InterruptedException, TimeoutException {
+        if (!places.tryAcquire(count, MessagePath.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+            throw new TimeoutException("no answer");
+        }
+    }
+
+    /** Measures the processor time of this process, which has all instances and does nothing else. */
+    private void measureIdlePresence(URI node) throws InterruptedException {
+        run.say(INSTANCES + " idle instances");
+        Identity shared = Identity.generate(new SecureRandom());
+        List<UnibusClient> clients = new ArrayList<>();
+        try {
+            while (clients.size() < INSTANCES) {
+                clients.add(UnibusClient.builder(node)
+                        .identity(shared)
+                        .stateless()
+                        .onlyNamedRooms()
+                        .connect());
+            }
+            BusRoom room = clients.get(0).createRoom();
+            clients.forEach(client -> client.room(room.id()).serve("idle", call -> {}));
+            if (room.present().size() < INSTANCES) {
+                throw new IllegalStateException("not all instances are present");
+            }
+            Thread.sleep(IDLE_TIME.dividedBy(4).toMillis());
+            Duration before = processorTime();
+            Thread.sleep(IDLE_TIME.toMillis());
+            double share = (double) processorTime().minus(before).toNanos() / IDLE_TIME.toNanos();
+            run.report()
+                    .add("one of 100 idle instances, share of a core", MeasureUnit.PERCENT, 100 * share / INSTANCES);
+        } finally {
+            clients.forEach(UnibusClient::close);
+        }
+    }
+
+    private static Duration processorTime() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+    }
+}
