@@ -1,14 +1,14 @@
 package io.unibus.benchmarks;
 
+import io.unibus.client.call.OutgoingCall;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.security.GeneralSecurityException;
-import java.io.IOException;
-import io.unibus.client.call.OutgoingCall;
-import java.io.OutputStream;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.concurrent.Semaphore;
-import java.net.URI;
 import java.util.logging.LogManager;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;

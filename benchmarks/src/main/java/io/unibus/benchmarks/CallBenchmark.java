@@ -1,29 +1,29 @@
 package io.unibus.benchmarks;
 
+import io.nats.client.Dispatcher;
+import io.unibus.client.BusRoom;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.protocol.frame.MessageType;
+import java.io.IOException;
+import java.net.URI;
+import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicReference;
-import io.unibus.client.BusRoom;
-import io.unibus.client.call.CallRequest;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import java.util.function.Function;
-import java.io.IOException;
-import io.unibus.client.Identity;
-import java.util.List;
-import io.unibus.protocol.frame.MessageType;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.security.SecureRandom;
 import java.util.concurrent.Semaphore;
-import io.unibus.client.call.ServiceOffer;
-import java.util.function.Supplier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.net.URI;
-import io.unibus.client.UnibusClient;
-import io.nats.client.Dispatcher;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Measures calls in turns with bare requests of jnats on the same servers, and jobs, and what idle presence costs. */
 final class CallBenchmark {
@@ -99,7 +99,8 @@ final class CallBenchmark {
         }
     }
 
-    private void compare(String what, MeasureUnit unit, List<Turn> own, List<Turn> bare, Function<Turn, Double> figure) {
+    private void compare(
+            String what, MeasureUnit unit, List<Turn> own, List<Turn> bare, Function<Turn, Double> figure) {
         run.report()
                 .compare(
                         what,

@@ -1,5 +1,6 @@
 package io.unibus.benchmarks;
 
+import java.util.Objects;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Nats;
@@ -124,7 +125,7 @@ final class ClientBenchmark {
         var unused = takeTurns(measure.warmUpTurns, sides);
         run.eachRound(measure.label, round -> {
             Map<String, List<Double>> figures = takeTurns(measure.turns, sides);
-            double own = Stats.of(figures.remove(OWN)).median();
+            double own = Stats.of(Objects.requireNonNull(figures.remove(OWN))).median();
             if (figures.isEmpty()) {
                 run.report().add(measure.label, measure.unit, own);
             }

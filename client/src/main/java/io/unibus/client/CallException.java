@@ -68,8 +68,4 @@ public final class CallException extends ClientException {
         };
     }
 
-    @Override
-    public String toString() {
-        return getClass().getName() + ": " + code + ": " + getMessage();
-    }
 }

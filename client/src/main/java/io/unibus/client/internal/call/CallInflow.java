@@ -23,6 +23,7 @@ final class CallInflow {
     private boolean hasEnded;
 
     /** Accepts a part if it is the next one and within the window, and returns whether it did. */
+    @SuppressWarnings("ByteBufferBackingArray") // only its length counts
     boolean accept(CallMessage.Part part) {
         ByteBuffer bytes = part.bytes();
         if (!isNext(part.number())

@@ -71,7 +71,7 @@ final class CallSubjects {
 
     /** Ends the subscriptions whose subjects begin with a prefix. */
     void remove(String prefix) {
-        for (Subscription subscription : subscriptions) {
+        for (Subscription subscription : List.copyOf(subscriptions)) {
             if (subscription.subject.startsWith(prefix) && subscriptions.remove(subscription)) {
                 session.unsubscribe(subscription);
             }
