@@ -1,6 +1,5 @@
 package io.unibus.benchmarks;
 
-import java.util.Objects;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.unibus.client.BusRoom;
@@ -10,6 +9,7 @@ import io.unibus.client.UnibusClient;
 import java.io.IOException;
 import java.net.URI;
 import java.security.SecureRandom;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A caller and a worker in one encrypted room, and two bare connections to the same servers. The creator closes it. */
@@ -28,7 +28,9 @@ final class CallPeers implements AutoCloseable {
         AtomicReference<String> workerBus = new AtomicReference<>("");
         this.callerClient = connect(callerNode, callerBus);
         UnibusClient other = connect(workerNode, workerBus);
-        for (int attempt = 1; !callerNode.equals(workerNode) && Objects.equals(workerBus.get(), callerBus.get()); attempt++) {
+        for (int attempt = 1;
+                !callerNode.equals(workerNode) && Objects.equals(workerBus.get(), callerBus.get());
+                attempt++) {
             if (attempt == MOST_ATTEMPTS) { // a client chooses its server at random
                 throw new IOException("both peers keep connecting to " + callerBus);
             }

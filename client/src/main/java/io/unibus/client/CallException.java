@@ -67,5 +67,4 @@ public final class CallException extends ClientException {
             default -> Ran.YES;
         };
     }
-
 }

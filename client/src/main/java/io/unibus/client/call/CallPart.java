@@ -3,7 +3,7 @@ package io.unibus.client.call;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 
-/** What one side of a call has sent at once. Immutable. */
+/** The bytes that one side of a call has sent at once. Immutable. */
 public final class CallPart {
     private final MessageType type;
     private final byte[] bytes;
