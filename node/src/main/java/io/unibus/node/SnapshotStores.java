@@ -97,7 +97,7 @@ public final class SnapshotStores {
      * @param control a connection to the account of the buckets
      */
     public static HistoryImport.Target historyTarget(
-            Connection control, HistoryAccount histories, boolean isUnfinishedMigration) {
+            Connection control, ConnectionSource histories, boolean isUnfinishedMigration) {
         return new HistoryImport.Target(histories, ClusterBuckets.over(control).replicas(), isUnfinishedMigration);
     }
 
