@@ -183,11 +183,17 @@ public final class KnownChain {
     }
 
     /** Returns whether an endpoint was a member after a known link. */
-    synchronized boolean wasMember(Endpoint endpoint, long number) {
+    public synchronized boolean wasMember(Endpoint endpoint, long number) {
         known(number);
         NavigableMap<Long, Boolean> changes = memberships.get(endpoint);
         Map.Entry<Long, Boolean> change = changes == null ? null : changes.floorEntry(number);
         return change != null && change.getValue();
+    }
+
+    /** Returns whether an endpoint has ceased to be a member with a known link after this one, even if it is one again. */
+    public synchronized boolean wasRemovedAfter(Endpoint endpoint, long number) {
+        NavigableMap<Long, Boolean> changes = memberships.get(endpoint);
+        return changes != null && changes.tailMap(number, false).containsValue(false);
     }
 
     private KnownLink known(long number) {
