@@ -9,4 +9,5 @@ module io.unibus.client {
 
     exports io.unibus.client;
     exports io.unibus.client.call;
+    exports io.unibus.client.job;
 }

@@ -9,6 +9,7 @@ import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.room.JoinedRoom;
+import io.unibus.client.job.JobQueue;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
@@ -186,6 +187,15 @@ public final class BusRoom {
     /** Calls a handler for each instance that is {@link #present}, and then for each change, one after another. */
     public RoomSubscription onPresence(Consumer<PresenceEvent> handler) {
         return new RoomSubscription(room.calls().watch(handler));
+    }
+
+    /**
+     * Returns the room's jobs. Their records are messages of the room, so use it for nothing else.
+     *
+     * @throws ProblemException {@code room-not-encrypted} or {@code room-without-history}
+     */
+    public JobQueue jobs() {
+        return room.jobs();
     }
 
     /**

@@ -31,6 +31,10 @@ public final class CallException extends ClientException {
     public static final String REMOVED = "removed";
     /** The other side has forgotten the call. The handler may have run. */
     public static final String UNKNOWN_CALL = "unknown-call";
+    /** Each attempt at a job has lost its worker. The handler may have run. */
+    public static final String ABANDONED = "abandoned";
+    /** A job has left the history without a result. The handler may have run. */
+    public static final String EXPIRED = "expired";
 
     private static final long serialVersionUID = 1L;
 
@@ -63,7 +67,7 @@ public final class CallException extends ClientException {
     public Ran ran() {
         return switch (code) {
             case NO_WORKER, BUSY, NOT_ALLOWED, UNKNOWN_SERVICE -> Ran.NO;
-            case DEADLINE, CANCELLED, PEER_LOST, REMOVED, UNKNOWN_CALL -> Ran.UNKNOWN;
+            case DEADLINE, CANCELLED, PEER_LOST, REMOVED, UNKNOWN_CALL, ABANDONED, EXPIRED -> Ran.UNKNOWN;
             default -> Ran.YES;
         };
     }

@@ -20,8 +20,8 @@ final class LayersTest {
     private static final String INTERNAL = "io.unibus.client.internal.";
 
     /** The packages below {@code internal}. Each may use only those before it. */
-    private static final List<String> LAYERS =
-            List.of("runtime", "http", "state", "bus", "chain", "codec", "send", "receive", "presence", "call", "room");
+    private static final List<String> LAYERS = List.of(
+            "runtime", "http", "state", "bus", "chain", "codec", "send", "receive", "presence", "call", "job", "room");
 
     private static final int MOST_FILES = 55;
 

@@ -129,7 +129,7 @@ final class ServiceTable {
             call.runOn(Thread.currentThread());
         }
         Optional<Throwable> thrown = isWanted ? handle(service.handler, call) : Optional.empty();
-        Optional<CallException> error = thrown.map(ServiceTable::errorFor);
+        Optional<CallException> error = thrown.map(HandlerErrors::errorFor);
         synchronized (clock) {
             call.runOn(null);
             boolean unused = Thread.interrupted();
@@ -146,7 +146,7 @@ final class ServiceTable {
         flush.run();
         clock.runtime().signal();
         if (isWanted) {
-            thrown.filter(failure -> ownError(failure).isEmpty()).ifPresent(onHandlerFailed);
+            thrown.filter(failure -> !HandlerErrors.isChosen(failure)).ifPresent(onHandlerFailed);
         }
     }
 
@@ -162,22 +162,6 @@ final class ServiceTable {
         } catch (Throwable e) {
             return Optional.of(e);
         }
-    }
-
-    /** Returns the error that a handler has chosen. That of a call which the handler made may deny that anything ran. */
-    private static Optional<CallException> ownError(Throwable thrown) {
-        return thrown instanceof CallException error && error.ran() == CallException.Ran.YES
-                ? Optional.of(error)
-                : Optional.empty();
-    }
-
-    /** Returns what the caller is told. The message of any other exception may hold secrets of the worker. */
-    private static CallException errorFor(Throwable thrown) {
-        String cause = thrown instanceof CallException nested
-                ? "a call that ended as " + nested.code()
-                : thrown.getClass().getName();
-        return ownError(thrown)
-                .orElseGet(() -> new CallException(CallException.FAILED, "the handler has failed with " + cause));
     }
 
     private void finish(WorkerSide call, String code, String text) {

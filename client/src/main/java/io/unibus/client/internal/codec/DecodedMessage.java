@@ -18,6 +18,7 @@ public record DecodedMessage(FrameMessage content, Origin origin, FramePlace pla
      * The properties that all messages of a frame share.
      *
      * @param frameId the permanent and unique id of the frame
+     * @param link the number of the link that the frame names; 0 in a room without encryption
      * @param sender the verified signer; empty in a room without encryption
      * @param senderName the name that the sender's inviter chose
      * @param sentAt by the sender's clock; in a room without encryption the time when it was received or stored
@@ -25,6 +26,7 @@ public record DecodedMessage(FrameMessage content, Origin origin, FramePlace pla
     public record Origin(
             RoomId room,
             String frameId,
+            long link,
             Optional<Endpoint> sender,
             Optional<MemberName> senderName,
             boolean isMine,

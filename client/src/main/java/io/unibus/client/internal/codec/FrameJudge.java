@@ -78,6 +78,7 @@ final class FrameJudge {
         DecodedMessage.Origin origin = new DecodedMessage.Origin(
                 epochs.room(),
                 header.session() + "-" + header.number(),
+                header.head().number(),
                 Optional.of(sender),
                 epochs.chain().state().member(sender).flatMap(ChainMember::name),
                 sender.equals(self),

@@ -62,7 +62,7 @@ public final class PlainRoomCodec implements RoomCodec {
                 : place.messageId();
         boolean isMine = place.own() || isOwn.test(place.messageId());
         DecodedMessage.Origin origin =
-                new DecodedMessage.Origin(room, id, Optional.empty(), Optional.empty(), isMine, time);
+                new DecodedMessage.Origin(room, id, 0, Optional.empty(), Optional.empty(), isMine, time);
         return List.of(new DecodedMessage(FrameMessage.heard(MessageType.BYTES, frame), origin, place, 0));
     }
 

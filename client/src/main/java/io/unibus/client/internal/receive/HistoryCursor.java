@@ -47,6 +47,7 @@ final class HistoryCursor implements AutoCloseable {
     private long pageThrough;
     private long pageFetchedAt;
     private int lateAnswers;
+    private long beginning;
 
     /** True if the decoder knows all frames before the position. */
     private boolean isComplete;
@@ -85,6 +86,11 @@ final class HistoryCursor implements AutoCloseable {
         return position;
     }
 
+    /** Returns the position up to which the history had expired when a node was last asked. */
+    long beginning() {
+        return beginning;
+    }
+
     Optional<FrameAnchor> anchor() {
         return anchor;
     }
@@ -100,6 +106,7 @@ final class HistoryCursor implements AutoCloseable {
         long reached = Math.max(position, handled);
         long probed = anchor.map(FrameAnchor::position).orElse(reached);
         HistoryPage probe = context.pages().at(probed);
+        beginning = probe.beginning();
         Optional<FrameAnchor> found = probe.frames().stream()
                 .filter(frame -> frame.position() == probed)
                 .findFirst()
@@ -162,6 +169,7 @@ final class HistoryCursor implements AutoCloseable {
     /** Fetches the next page, and returns whether the history continues after it. */
     private boolean fetchPage() {
         HistoryPage fetched = context.pages().after(position);
+        beginning = fetched.beginning();
         isComplete |= fetched.first() > begunAfter;
         long expired = fetched.beginning() - Math.max(position, handled);
         if (expired > 0) {

@@ -17,6 +17,7 @@ import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomRekeyer;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.ControlPlane;
+import io.unibus.client.internal.job.RoomJobs;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.send.FrameSender;
@@ -189,6 +190,7 @@ public final class ClientEngine {
         try {
             List<JoinedRoom> rooms = directory.stop();
             callsOf(rooms).forEach(RoomCalls::leave);
+            rooms.forEach(room -> room.jobsIfBegun().ifPresent(RoomJobs::leave));
             waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), DRAIN_LIMIT);
             interrupted |= Thread.interrupted();
             sayFarewell(callsOf(rooms));
@@ -238,6 +240,7 @@ public final class ClientEngine {
     private static boolean isDrained(List<JoinedRoom> rooms) {
         return areAll(rooms, lane -> !lane.dispatcher().isHandling())
                 && callsOf(rooms).stream().allMatch(RoomCalls::isIdle)
+                && rooms.stream().flatMap(room -> room.jobsIfBegun().stream()).allMatch(RoomJobs::isIdle)
                 && areAll(rooms, RoomLane::hasSentAll);
     }
 

@@ -14,6 +14,7 @@ import io.unibus.client.internal.chain.MemberKeeper;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.HeadSightings;
 import io.unibus.client.internal.codec.RoomCodec;
+import io.unibus.client.internal.job.RoomJobs;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
@@ -44,6 +45,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private final ChainUpdater chain;
     private final RoomLane messages;
     private final AtomicReference<@Nullable RoomCalls> calls = new AtomicReference<>();
+    private final AtomicReference<@Nullable RoomJobs> jobs = new AtomicReference<>();
     private final AtomicReference<@Nullable ClientException> closed = new AtomicReference<>();
     private final AtomicBoolean finished = new AtomicBoolean();
 
@@ -105,6 +107,47 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
             }
         }
         return Objects.requireNonNull(calls.get());
+    }
+
+    /**
+     * Returns the jobs of this room, which begin with the first use.
+     *
+     * @throws ProblemException {@code room-not-encrypted} or {@code room-without-history}
+     */
+    public RoomJobs jobs() {
+        if (jobs.get() == null) {
+            RoomEpochs known = epochs.orElseThrow(this::notEncrypted);
+            if (room.policy().history().isEmpty()) {
+                throw withoutHistory();
+            }
+            RoomJobs begun = new RoomJobs(new RoomJobs.Parts(
+                    known.chain(),
+                    client.signer(),
+                    client.runtime(),
+                    reader -> messages.newFollower(reader, this::failed),
+                    messages::publish,
+                    this::calls,
+                    messages.reports()::handlerFailed,
+                    this::failed));
+            if (jobs.compareAndSet(null, begun)) {
+                messages.attach(begun.history());
+                begun.start();
+                closeReason().ifPresent(begun::close);
+            }
+        }
+        return Objects.requireNonNull(jobs.get());
+    }
+
+    Optional<RoomJobs> jobsIfBegun() {
+        return Optional.ofNullable(jobs.get());
+    }
+
+    private ProblemException withoutHistory() {
+        return new ProblemException(
+                409,
+                "room-without-history",
+                "Room " + room.subject() + " has no history, in which jobs would wait. Create a room with one for them,"
+                        + " or make a call.");
     }
 
     private ProblemException notEncrypted() {
@@ -251,6 +294,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
         if (closed.compareAndSet(null, reason)) {
             closeCalls(reason);
             messages.close(reason);
+            jobsIfBegun().ifPresent(begun -> begun.close(reason));
             messages.inbox().addCleanup(this::finish);
             client.runtime().signal();
             if (!(reason instanceof ClientClosedException)) {

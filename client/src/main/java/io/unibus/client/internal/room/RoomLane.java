@@ -9,6 +9,7 @@ import io.unibus.client.internal.chain.ChainUpdater;
 import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.receive.FrameInput;
+import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.internal.receive.HistoryInput;
 import io.unibus.client.internal.receive.LaneInbox;
 import io.unibus.client.internal.receive.LaneReports;
@@ -25,9 +26,11 @@ import io.unibus.client.internal.send.SendPermit;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRefusal;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -55,7 +58,9 @@ public final class RoomLane implements GrantedSubject {
     private final LaneReports reports;
     private final MessageDispatcher dispatcher;
     private final LaneInbox inbox;
+    private final FrameInput.Parts parts;
     private final FrameInput input;
+    private final List<HistoryFollower> followers = new CopyOnWriteArrayList<>();
     private final FrameSource output;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean used = new AtomicBoolean();
@@ -90,8 +95,7 @@ public final class RoomLane implements GrantedSubject {
         this.dispatcher = new MessageDispatcher(reports);
         ClientRuntime runtime = client.runtime();
         this.inbox = new LaneInbox(runtime, closed::get, onFailure);
-        FrameInput.Parts parts =
-                new FrameInput.Parts(room, codec, inbox, dispatcher, reports, client.memory(), runtime);
+        this.parts = new FrameInput.Parts(room, codec, inbox, dispatcher, reports, client.memory(), runtime);
         FrameMaker maker = new FrameMaker(subjects.published(), codec, outbox, client.sentIds(), runtime, this::wake);
         if (subjects.hasHistory()) {
             HistoryPages pages = new HistoryPages(client.control()::history, room);
@@ -133,6 +137,16 @@ public final class RoomLane implements GrantedSubject {
 
     public FrameInput input() {
         return input;
+    }
+
+    /** Returns a follower of this lane's history, which does nothing until it is {@linkplain #attach attached}. */
+    HistoryFollower newFollower(HistoryFollower.Reader reader, Consumer<Throwable> onFailure) {
+        return new HistoryFollower(parts, new HistoryPages(client.control()::history, room), reader, onFailure);
+    }
+
+    /** Passes the frames and links of this lane to a follower. */
+    void attach(HistoryFollower follower) {
+        followers.add(follower);
     }
 
     LaneReports reports() {
@@ -194,6 +208,7 @@ public final class RoomLane implements GrantedSubject {
         }
         used.lazySet(true);
         input.arrived(message);
+        followers.forEach(follower -> follower.arrived(message));
         output.arrived(message);
     }
 
@@ -205,6 +220,7 @@ public final class RoomLane implements GrantedSubject {
         }
         grantedOn.set(link);
         input.granted();
+        followers.forEach(HistoryFollower::granted);
         output.granted();
         onGranted.run();
     }
@@ -218,6 +234,7 @@ public final class RoomLane implements GrantedSubject {
     public void disconnected() {
         grantedOn.set(null);
         input.disconnected();
+        followers.forEach(HistoryFollower::disconnected);
         output.disconnected();
         wake(); // takes back the frames of that link
     }

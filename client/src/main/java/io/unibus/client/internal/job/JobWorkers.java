@@ -1,0 +1,311 @@
+package io.unibus.client.internal.job;
+
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.call.RoomCalls;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.client.internal.runtime.TaskQueue;
+import io.unibus.client.job.JobHandler;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.message.JobRecord;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** The work of this client on the jobs of a room: chooses jobs, keeps their leases, and runs the handlers. Thread-safe. */
+final class JobWorkers {
+    /** The number of the oldest free jobs among which a worker chooses, beyond those that it can start. */
+    private static final int CHOICE = 256;
+
+    /**
+     * The parts that workers need.
+     *
+     * @param clock returns nanoseconds that are not negative
+     * @param isAwaited tells whether the program waits for the result of a job
+     * @param onFailure receives a failure that must end the room
+     */
+    record Parts(
+            JobLedger ledger,
+            RecordStore records,
+            Endpoint self,
+            ClientRuntime runtime,
+            LongSupplier clock,
+            Supplier<RoomCalls> presence,
+            Predicate<JobEntry> isAwaited,
+            Consumer<Throwable> onHandlerFailed,
+            Consumer<Throwable> onFailure) {}
+
+    private final Parts parts;
+    private final JobLedger ledger;
+    private final SerialTask review;
+    private final TaskQueue writes;
+    private final Map<String, Service> services = new LinkedHashMap<>();
+    private final Map<JobEntry, Attempt> attempts = new LinkedHashMap<>();
+    private long timerAt = JobLease.NEVER;
+    private boolean isLeaving;
+
+    private final class Service implements ServiceHandle {
+        final ServiceOffer offer;
+        final JobHandler handler;
+        final Runnable withdrawal;
+
+        Service(ServiceOffer offer, JobHandler handler, Runnable withdrawal) {
+            this.offer = offer;
+            this.handler = handler;
+            this.withdrawal = withdrawal;
+        }
+
+        boolean takes(JobEntry job) {
+            return offer.allows(job.origin().sender());
+        }
+
+        /** {@inheritDoc} Their outcomes are stored by then. */
+        @Override
+        public boolean awaitIdle(Duration limit) {
+            return parts.runtime().await(() -> hasNo(attempt -> attempt.isOf(this)), limit);
+        }
+
+        @Override
+        public void close() {
+            synchronized (ledger) {
+                if (!services.remove(offer.name(), this)) {
+                    return;
+                }
+            }
+            withdrawal.run();
+        }
+    }
+
+    /** An attempt lasts until its lease is over and its handler has returned. One without a service only ends its job. */
+    private static final class Attempt {
+        final JobEntry job;
+        final JobLease lease;
+        final Optional<Service> service;
+        Optional<JobRun> run = Optional.empty();
+        CompletableFuture<?> content = CompletableFuture.completedFuture(true);
+
+        Attempt(JobEntry job, JobLease lease, Optional<Service> service) {
+            this.job = job;
+            this.lease = lease;
+            this.service = service;
+        }
+
+        boolean isOf(Service other) {
+            return service.equals(Optional.of(other));
+        }
+
+        boolean takesPlace() {
+            return run.isPresent() || lease.state() == JobLease.State.CLAIMING;
+        }
+
+        void stop() {
+            lease.giveUp();
+            run.ifPresent(JobRun::cancel);
+            content.cancel(false);
+        }
+    }
+
+    private record Candidate(JobEntry job, long dueAt) {}
+
+    JobWorkers(Parts parts) {
+        this.parts = parts;
+        this.ledger = parts.ledger();
+        this.review = new SerialTask(parts.runtime(), ClientRuntime.Work.CALLS, this::review, parts.onFailure());
+        this.writes = new TaskQueue(parts.runtime(), ClientRuntime.Work.CALLS, parts.onFailure());
+    }
+
+    ServiceHandle add(ServiceOffer offer, JobHandler handler) {
+        Service service = new Service(offer, handler, parts.presence().get().announceJobs(offer));
+        synchronized (ledger) {
+            services.put(offer.name(), service);
+        }
+        wake();
+        return service;
+    }
+
+    /** Has everything done that the ledger or the clock demands. Never blocks. */
+    void wake() {
+        review.request();
+    }
+
+    private void review() {
+        List<InstanceInfo> present = hasServices() ? parts.presence().get().known() : List.of();
+        synchronized (ledger) {
+            long now = parts.clock().getAsLong();
+            List.copyOf(attempts.values()).forEach(attempt -> update(attempt, now));
+            if (ledger.isCurrent() && !isLeaving) {
+                services.values().forEach(service -> fill(service, present, now));
+                endAbandoned(now);
+            }
+            for (Attempt attempt : attempts.values()) {
+                attempt.lease.takeDue(now).ifPresent(record -> writes.add(() -> write(attempt.lease, record)));
+                wakeAt(attempt.lease.wakeAt(), now);
+            }
+        }
+    }
+
+    private void update(Attempt attempt, long now) {
+        attempt.lease.update(now, ledger.isCurrent());
+        if (attempt.lease.state() == JobLease.State.HELD && attempt.run.isEmpty()) {
+            start(attempt);
+        } else if (attempt.lease.state() == JobLease.State.OVER) {
+            attempt.stop();
+            if (attempt.run.isEmpty()) {
+                attempts.remove(attempt.job);
+            }
+        }
+    }
+
+    /** Claims as many jobs as a service has places for, first those whose turn came first. */
+    private void fill(Service service, List<InstanceInfo> present, long now) {
+        long places = service.offer.concurrency()
+                - attempts.values().stream()
+                        .filter(attempt -> attempt.isOf(service) && attempt.takesPlace())
+                        .count();
+        if (places <= 0) {
+            return;
+        }
+        WorkerRanks ranks = new WorkerRanks(present, service.offer.name());
+        List<Candidate> due = new ArrayList<>();
+        int free = 0;
+        for (JobEntry job : ledger.open(service.offer.name())) {
+            if (service.takes(job) && !job.hasNoAttemptLeft() && !attempts.containsKey(job)) {
+                long dueAt = job.freeAt() + ranks.delay(job);
+                if (isDue(dueAt, now)) {
+                    due.add(new Candidate(job, dueAt));
+                }
+                if (job.freeAt() <= now && ++free >= places + CHOICE) {
+                    break;
+                }
+            }
+        }
+        due.stream()
+                .sorted(Comparator.comparingLong(Candidate::dueAt))
+                .limit(places)
+                .forEach(candidate -> claim(candidate.job(), Optional.of(service), now));
+    }
+
+    /** Ends the jobs whose last worker is lost. Who waits for one does so too, since no worker may be left. */
+    private void endAbandoned(long now) {
+        for (JobEntry job : ledger.inLastAttempt()) {
+            Service service = services.get(job.service);
+            boolean cares =
+                    (service != null && service.takes(job)) || parts.isAwaited().test(job);
+            if (cares && !attempts.containsKey(job) && isDue(job.freeAt(), now)) {
+                claim(job, Optional.empty(), now);
+            }
+        }
+    }
+
+    /** Returns whether a time has come. If not, there is a review at that time. */
+    private boolean isDue(long time, long now) {
+        if (time > now) {
+            wakeAt(time, now);
+        }
+        return time <= now;
+    }
+
+    private void wakeAt(long time, long now) {
+        if (time < timerAt) {
+            timerAt = time;
+            parts.runtime().schedule(Duration.ofNanos(Math.max(0, time - now)), () -> {
+                synchronized (ledger) {
+                    if (timerAt != time) {
+                        return; // an earlier one has taken its place
+                    }
+                    timerAt = JobLease.NEVER;
+                }
+                wake();
+            });
+        }
+    }
+
+    private void claim(JobEntry job, Optional<Service> service, long now) {
+        JobLease lease = new JobLease(job, parts.self(), parts.records().newTicket(), now);
+        attempts.put(job, new Attempt(job, lease, service));
+    }
+
+    private void write(JobLease lease, JobRecord record) {
+        var unused = parts.records().write(record).whenComplete((read, failure) -> {
+            synchronized (ledger) {
+                lease.written(record, failure == null, parts.clock().getAsLong());
+            }
+            wake();
+        });
+    }
+
+    private void start(Attempt attempt) {
+        if (attempt.service.isEmpty()) { // the history went back to a time at which the job had attempts left
+            attempt.lease.giveUp();
+            wake();
+            return;
+        }
+        JobHandler handler = attempt.service.get().handler;
+        JobRun run = new JobRun(attempt.job.origin(), attempt.job.attempts(), attempt.lease.ticket());
+        CompletableFuture<Optional<JobRecord>> content = parts.records().read(attempt.job.origin());
+        attempt.run = Optional.of(run);
+        attempt.content = content;
+        var unused = content.exceptionally(failure -> Optional.empty())
+                .thenAcceptAsync(
+                        record -> finish(
+                                attempt,
+                                record.orElse(null) instanceof JobRecord.Job job
+                                        ? run.run(handler, job, parts.onHandlerFailed())
+                                        : Optional.empty()),
+                        parts.runtime().executor(ClientRuntime.Work.CALLS));
+    }
+
+    private void finish(Attempt attempt, Optional<JobRecord.Done> outcome) {
+        synchronized (ledger) {
+            attempt.run = Optional.empty();
+            outcome.ifPresentOrElse(
+                    done -> attempt.lease.finish(done, parts.clock().getAsLong()), attempt.lease::giveUp);
+        }
+        wake();
+    }
+
+    boolean hasServices() {
+        synchronized (ledger) {
+            return !services.isEmpty();
+        }
+    }
+
+    /** Returns whether no handler runs, and all outcomes are stored. */
+    boolean isIdle() {
+        return hasNo(attempt -> attempt.service.isPresent());
+    }
+
+    private boolean hasNo(Predicate<Attempt> kind) {
+        synchronized (ledger) {
+            return attempts.values().stream().noneMatch(kind);
+        }
+    }
+
+    /** Claims no further job. Those that were claimed go on. */
+    void leave() {
+        synchronized (ledger) {
+            isLeaving = true;
+        }
+    }
+
+    /** Interrupts all handlers. Their jobs go to other workers when their leases are over. */
+    void close() {
+        synchronized (ledger) {
+            isLeaving = true;
+            services.clear();
+            attempts.values().forEach(Attempt::stop);
+        }
+        wake();
+    }
+}

@@ -1,0 +1,285 @@
+package io.unibus.client.internal.job;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.Receipt;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.call.RoomCalls;
+import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.receive.HistoryFollower;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.frame.KnownChain;
+import io.unibus.protocol.message.JobRecord;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The jobs of an encrypted room with history. It begins with their first use. Thread-safe; closed by its room. */
+public final class RoomJobs implements JobQueue {
+    /** The time between two looks for records that the bus has not delivered, and for jobs that have expired. */
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
+
+    /**
+     * The parts of the room that jobs need.
+     *
+     * @param follower makes a follower of the room's history
+     * @param presence returns the room's calls, which only a worker needs
+     * @param onFailure receives a failure that must end the room
+     */
+    public record Parts(
+            KnownChain chain,
+            EncryptedRoomCodec.FrameSigner signer,
+            ClientRuntime runtime,
+            Function<HistoryFollower.Reader, HistoryFollower> follower,
+            Function<FrameMessage, CompletableFuture<Receipt>> publisher,
+            Supplier<RoomCalls> presence,
+            Consumer<Throwable> onHandlerFailed,
+            Consumer<Throwable> onFailure) {}
+
+    private final Parts parts;
+    private final long begunAt;
+    private final JobLedger ledger;
+    private final HistoryFollower history;
+    private final RecordStore records;
+    private final JobResults results;
+    private final JobWorkers workers;
+
+    /** The jobs of this client that are on their way to the history, by ticket and by key. */
+    private final Map<Long, CompletableFuture<JobEntry>> byTicket = new HashMap<>();
+
+    private final Map<JobEntry.Key, CompletableFuture<JobEntry>> byKey = new HashMap<>();
+
+    /** True if a message was read since the last look. Older ones may have left the history for it. */
+    private boolean hasRead;
+
+    private boolean isClosed;
+
+    public RoomJobs(Parts parts) {
+        this.parts = parts;
+        this.begunAt = parts.runtime().nanoTime();
+        this.ledger = new JobLedger(parts.chain()::wasMember, this::ended);
+        this.history = parts.follower().apply(new LedgerFeed());
+        this.records = new RecordStore(
+                history, parts.publisher(), parts.runtime(), parts.signer().random());
+        this.results = new JobResults(ledger, records, parts.runtime(), this::wake);
+        this.workers = new JobWorkers(new JobWorkers.Parts(
+                ledger,
+                records,
+                parts.signer().endpoint(),
+                parts.runtime(),
+                this::now,
+                parts.presence(),
+                results::isAwaited,
+                parts.onHandlerFailed(),
+                parts.onFailure()));
+    }
+
+    /** Returns the follower, to which the room's lane must pass its events. */
+    public HistoryFollower history() {
+        return history;
+    }
+
+    /** Begins to read the history. */
+    public void start() {
+        history.checkEnd();
+        scheduleCheck();
+    }
+
+    private void scheduleCheck() {
+        parts.runtime().schedule(CHECK_INTERVAL, () -> {
+            synchronized (ledger) {
+                if (isClosed) {
+                    return;
+                }
+                if (results.isAnyAwaited() || workers.hasServices() || hasRead) {
+                    history.checkEnd();
+                }
+                hasRead = false;
+            }
+            scheduleCheck();
+        });
+    }
+
+    private long now() {
+        return parts.runtime().nanoTime() - begunAt;
+    }
+
+    private void ended(JobEntry job) {
+        results.ended(job);
+    }
+
+    private void wake() {
+        workers.wake();
+    }
+
+    private final class LedgerFeed implements HistoryFollower.Reader {
+        @Override
+        public void read(List<DecodedMessage> messages) {
+            change(() -> {
+                long now = now();
+                hasRead |= !messages.isEmpty();
+                messages.forEach(message -> RecordStore.decode(message).ifPresent(one -> apply(message, one, now)));
+            });
+        }
+
+        private void apply(DecodedMessage message, JobRecord record, long now) {
+            RecordOrigin origin = RecordOrigin.of(message);
+            if (parts.chain().wasRemovedAfter(parts.signer().endpoint(), origin.link())) {
+                return; // this member lacks the keys of its absence, in which the job may have ended
+            }
+            if (!(record instanceof JobRecord.Claim)) {
+                records.keep(origin, record, message.content().length());
+            }
+            ledger.apply(origin, record, now);
+            if (record instanceof JobRecord.Job job && message.origin().isMine()) {
+                Optional.ofNullable(byTicket.get(job.ticket()))
+                        .ifPresent(submission -> ledger.find(origin.id()).ifPresent(submission::complete));
+            }
+        }
+
+        @Override
+        public void expired(long position) {
+            change(() -> ledger.expireUpTo(position));
+        }
+
+        @Override
+        public void reachedEnd() {
+            change(ledger::reachedEnd);
+        }
+
+        @Override
+        public void wentBack() {
+            change(ledger::restart);
+        }
+
+        private void change(Runnable change) {
+            synchronized (ledger) {
+                change.run();
+            }
+            wake();
+        }
+    }
+
+    @Override
+    public JobHandle submit(JobRequest request) {
+        Optional<JobEntry.Key> key =
+                request.key().map(name -> new JobEntry.Key(parts.signer().endpoint(), request.service(), name));
+        if (key.flatMap(this::submissionOf).isEmpty() && (key.isPresent() || !isCurrent())) {
+            history.awaitEnd(JobResults.PATIENCE);
+        }
+        CompletableFuture<JobEntry> submission = submitOnce(request, key);
+        if (!parts.runtime().await(submission, JobResults.PATIENCE)) {
+            throw notConfirmed("no node has confirmed it, and this client goes on trying");
+        }
+        return results.handleOf(JobResults.valueOf(submission));
+    }
+
+    private boolean isCurrent() {
+        synchronized (ledger) {
+            return ledger.isCurrent();
+        }
+    }
+
+    private Optional<CompletableFuture<JobEntry>> submissionOf(JobEntry.Key key) {
+        synchronized (ledger) {
+            return ledger.find(key)
+                    .map(CompletableFuture::completedFuture)
+                    .or(() -> Optional.ofNullable(byKey.get(key)));
+        }
+    }
+
+    private CompletableFuture<JobEntry> submitOnce(JobRequest request, Optional<JobEntry.Key> key) {
+        JobRecord.Job job = new JobRecord.Job(
+                records.newTicket(),
+                request.service(),
+                request.lease(),
+                request.attempts(),
+                request.key(),
+                request.body().type(),
+                request.body().bytes());
+        long ticket = job.ticket();
+        CompletableFuture<JobEntry> submission = new CompletableFuture<>();
+        synchronized (ledger) {
+            Optional<CompletableFuture<JobEntry>> earlier = key.flatMap(this::submissionOf);
+            if (earlier.isPresent()) {
+                return earlier.get();
+            }
+            byTicket.put(ticket, submission);
+            key.ifPresent(name -> byKey.put(name, submission));
+        }
+        var unused = records.write(job).whenComplete((read, failure) -> {
+            synchronized (ledger) {
+                byTicket.remove(ticket);
+                key.ifPresent(byKey::remove);
+            }
+            if (!submission.isDone()) {
+                submission.completeExceptionally(
+                        failure == null ? notConfirmed("the history does not show it") : failure);
+            }
+        });
+        return submission;
+    }
+
+    private OutcomeUnknownException notConfirmed(String why) {
+        return new OutcomeUnknownException(
+                "it is unknown whether room " + parts.chain().room() + " has the job: " + why
+                        + ". A job with a key can safely be submitted again",
+                new IOException("no receipt"));
+    }
+
+    @Override
+    public Optional<JobHandle> find(String id) {
+        history.awaitEnd(JobResults.PATIENCE);
+        synchronized (ledger) {
+            return ledger.find(id).map(results::handleOf);
+        }
+    }
+
+    @Override
+    public List<JobInfo> list() {
+        history.awaitEnd(JobResults.PATIENCE);
+        synchronized (ledger) {
+            return ledger.all().stream().map(JobEntry::info).toList();
+        }
+    }
+
+    @Override
+    public ServiceHandle work(ServiceOffer offer, JobHandler handler) {
+        return workers.add(offer, handler);
+    }
+
+    /** Claims no further job. Those that run go on. */
+    public void leave() {
+        workers.leave();
+    }
+
+    /** Returns whether no handler runs, and all outcomes are stored. */
+    public boolean isIdle() {
+        return workers.isIdle();
+    }
+
+    /** Interrupts the handlers, stops reading, and fails all who wait. */
+    public void close(ClientException reason) {
+        synchronized (ledger) {
+            isClosed = true;
+        }
+        workers.close();
+        history.close(reason);
+        results.close(reason);
+    }
+}

@@ -1,0 +1,18 @@
+package io.unibus.client.job;
+
+import io.unibus.client.CallException;
+import io.unibus.client.ClientListener;
+
+/** The code that does a job. It runs on a thread of its own for each attempt, may block, and may make calls or submit jobs. */
+@FunctionalInterface
+public interface JobHandler {
+    /**
+     * Does a job, which is done when this returns and has failed for good when this throws. The thread is interrupted when this
+     * worker loses the job; the outcome of such an attempt does not count.
+     *
+     * @throws CallException to give the job its code and text
+     * @throws Exception to give the job {@code failed} and the exception's class; the exception itself goes to {@link
+     *     ClientListener#onHandlerFailed}
+     */
+    void handle(IncomingJob job) throws Exception;
+}
