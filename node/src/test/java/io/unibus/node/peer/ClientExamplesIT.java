@@ -2,9 +2,14 @@ package io.unibus.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,6 +78,33 @@ final class ClientExamplesIT {
         bot.end();
     }
 
+    @Test
+    void anOrchestratorThatIsKilledGoesOnWithItsJobs() throws Exception {
+        Endpoint alice = new Endpoint(user("alice"));
+        var unused = user("bob");
+        String one = Files.writeString(directory.resolve("one.txt"), "a b c").toString();
+        String two = Files.writeString(directory.resolve("two.txt"), "d e").toString();
+        try (UnibusClient bob = UnibusClient.connect(node.http(), directory.resolve("bob.seed"))) {
+            HistoryPolicy history = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
+            BusRoom room = bob.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(history));
+            room.invite(alice);
+            CountDownLatch submitted = new CountDownLatch(2);
+            room.subscribe(message -> submitted.countDown());
+            Example killed = example("Orchestrator", "alice.seed", room.id().value(), one, two);
+            assertThat(submitted.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(killed.process().destroyForcibly().waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                    .isTrue();
+
+            room.jobs().work("summarize", job -> job.reply(job.text().split(" ", -1).length + " words"));
+            String printed = example("Orchestrator", "alice.seed", room.id().value(), one, two)
+                    .await();
+
+            assertThat(printed.lines()).containsExactly(one + ": 3 words", two + ": 2 words");
+            assertThat(room.jobs().list()).hasSize(2);
+        }
+        assertThat(Files.readAllLines(EXAMPLES.resolve("Orchestrator.java"))).hasSizeLessThan(40);
+    }
+
     /** Makes an identity in a file, and puts it on the allowlist. Returns its endpoint. */
     private String user(String name) {
         Identity identity = Identity.create(directory.resolve(name + ".seed"));
@@ -78,17 +112,18 @@ final class ClientExamplesIT {
         return identity.endpoint().nkey();
     }
 
-    private Example example(String name, String seed, String argument) throws IOException {
+    private Example example(String name, String seed, String... arguments) throws IOException {
         Path output = directory.resolve(name + ".out");
         Path errors = directory.resolve(name + ".err");
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        EXAMPLES.resolve(name + ".java").toString(),
-                        node.http().toString(),
-                        directory.resolve(seed).toString(),
-                        argument)
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                EXAMPLES.resolve(name + ".java").toString(),
+                node.http().toString(),
+                directory.resolve(seed).toString()));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command)
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();
