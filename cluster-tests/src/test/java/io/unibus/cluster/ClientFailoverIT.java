@@ -161,7 +161,7 @@ final class ClientFailoverIT {
         }
     }
 
-    private static boolean isKnown(ClusterNode node, Identity identity) {
+    static boolean isKnown(ClusterNode node, Identity identity) {
         try {
             ControlPlaneClient.of(node.url(), identity).roomsOf(identity.endpoint());
             return true;

@@ -101,6 +101,11 @@ final class Settings {
         return Integer.getInteger("unibus.bot.kills", 2);
     }
 
+    /** Returns how many jobs are done while their workers, their submitter and a node are killed. */
+    static int jobs() {
+        return Integer.getInteger("unibus.jobs", 60);
+    }
+
     /** Returns how often two nodes race to change the key of one room. */
     static int races() {
         return Integer.getInteger("unibus.races", 20);
