@@ -136,6 +136,9 @@ class ArchitectureTest {
                         "io.unibus.node.bus..")
                 .because("a peer has only its identity and the client library")
                 .check(unibus);
+        forbid("io.unibus.node.cli.call..", "io.unibus.client.internal..", "io.unibus.store..", "io.unibus.node.bus..")
+                .because("what these commands do with calls and jobs, any program can do")
+                .check(unibus);
         forbid("io.unibus.node.http..", "io.unibus.node.cli..")
                 .because("a node serves without a command line, as in the demo and in tests")
                 .check(unibus);

@@ -1,5 +1,6 @@
 package io.unibus.node.cli;
 
+import io.unibus.node.cli.terminal.ProcessSignals;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
 import io.unibus.node.cli.terminal.ExitWaits;
@@ -37,7 +38,7 @@ final class NodeProcess {
         Runtime.getRuntime().addShutdownHook(hook);
         Thread.setDefaultUncaughtExceptionHandler(node::threadFailed);
         try {
-            HangupSignal.handle(node::reload);
+            ProcessSignals.handle("HUP", node::reload);
             String ready = node.start();
             AtomicBoolean lost = new AtomicBoolean();
             ExitWaits.print(() -> {

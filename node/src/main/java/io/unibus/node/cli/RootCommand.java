@@ -1,5 +1,9 @@
 package io.unibus.node.cli;
 
+import io.unibus.client.CallException;
+import io.unibus.node.cli.call.CallCommand;
+import io.unibus.node.cli.call.ServeCommand;
+import io.unibus.node.cli.call.WhoCommand;
 import io.unibus.client.ClientException;
 import io.unibus.client.IdentityException;
 import io.unibus.client.OutboxFullException;
@@ -67,6 +71,9 @@ final class RootCommand extends BaseCommand {
             RoomCommand.class,
             SendCommand.class,
             ListenCommand.class,
+            ServeCommand.class,
+            CallCommand.class,
+            WhoCommand.class,
             SnapshotCommand.class,
             MigrateCommand.class,
             RequestCommand.class,
@@ -150,6 +157,8 @@ final class RootCommand extends BaseCommand {
             configuration.problems().forEach(problem -> command.getErr().println("unibus: " + problem));
         } else if (e instanceof ProblemException problem) {
             command.getErr().println(PrintableText.of("unibus: " + problem.detail() + " (" + problem.code() + ")"));
+        } else if (e instanceof CallException call) {
+            command.getErr().println(PrintableText.of("unibus: " + call.getMessage() + " (" + call.code() + ")"));
         } else if (e instanceof ClientException) { // may repeat what a node or a peer has sent
             command.getErr().println(PrintableText.of("unibus: " + e.getMessage()));
         } else if (hasReadableMessage(e)) {
@@ -174,6 +183,13 @@ final class RootCommand extends BaseCommand {
         }
         if (e instanceof ConfigurationException configuration) {
             return configuration.isOnCommandLine() ? ExitCode.USAGE : ExitCode.CONFIGURATION;
+        }
+        if (e instanceof CallException call) {
+            return switch (call.code()) {
+                case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE -> ExitCode.UNAVAILABLE;
+                case CallException.BUSY -> ExitCode.TRY_AGAIN;
+                default -> ExitCode.UNEXPECTED; // the handler may have run, so trying again could do it twice
+            };
         }
         if (e instanceof MalformedException) {
             return ExitCode.USAGE;

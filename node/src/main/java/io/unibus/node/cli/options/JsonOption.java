@@ -1,8 +1,8 @@
 package io.unibus.node.cli.options;
 
+import io.unibus.node.cli.terminal.PrintableText;
 import io.unibus.protocol.JsonWriter;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -20,7 +20,7 @@ public final class JsonOption {
     /** Prints a single result: its fields as a JSON object, or with {@code printText}. */
     public void print(PrintWriter out, Consumer<JsonWriter> fields, Runnable printText) {
         if (json) {
-            out.println(new String(JsonWriter.object(fields), StandardCharsets.UTF_8));
+            out.println(PrintableText.ofJson(JsonWriter.object(fields)));
         } else {
             printText.run();
         }
@@ -29,7 +29,7 @@ public final class JsonOption {
     /** Prints a list: as a JSON array of objects, or with {@code printText}. */
     public <T> void print(PrintWriter out, Collection<T> items, BiConsumer<T, JsonWriter> fields, Runnable printText) {
         if (json) {
-            out.println(new String(JsonWriter.array(items, fields), StandardCharsets.UTF_8));
+            out.println(PrintableText.ofJson(JsonWriter.array(items, fields)));
         } else {
             printText.run();
         }

@@ -14,14 +14,14 @@ import java.util.stream.Collectors;
  * A member of a room named by endpoint or, in an encrypted room, by the name that an owner has signed. A node is not
  * asked for names, since it could name the wrong member.
  */
-record MemberReference(String text) {
+public record MemberReference(String text) {
     /**
      * Returns the endpoint that is meant.
      *
      * @param verified returns the members that the room's chain proves
      * @throws FatalException when no member has the name, or several have it
      */
-    Endpoint in(Supplier<Collection<ChainMember>> verified) {
+    public Endpoint in(Supplier<Collection<ChainMember>> verified) {
         if (UserReference.isKey(text)) {
             return Endpoint.parse(text);
         }

@@ -4,13 +4,13 @@ import io.unibus.client.UnibusClientBuilder;
 import picocli.CommandLine.Option;
 
 /** The option of the commands that stay on the bus, against the rekeys that the client of an owner makes by itself. */
-final class RekeyOption {
+public final class RekeyOption {
     @Option(
             names = "--manual-rekeys",
             description = "As an owner, do not rekey when a member has left or is revoked; only report it.")
     private boolean manual;
 
-    UnibusClientBuilder applyTo(UnibusClientBuilder client) {
+    public UnibusClientBuilder applyTo(UnibusClientBuilder client) {
         return manual ? client.manualRekeys() : client;
     }
 }

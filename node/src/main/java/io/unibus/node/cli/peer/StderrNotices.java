@@ -18,18 +18,18 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /** Prints the events of a client other than messages, such as refused frames, on standard error. */
-final class StderrNotices implements ClientListener {
+public final class StderrNotices implements ClientListener {
     private final PrintWriter err;
     private volatile BiConsumer<RoomId, RuntimeException> onEnd =
             (room, reason) -> tell(String.valueOf(reason.getMessage()));
     private volatile Predicate<String> isNew = event -> true;
 
-    StderrNotices(PrintWriter err) {
+    public StderrNotices(PrintWriter err) {
         this.err = err;
     }
 
     /** Calls a handler when a room is no longer used, instead of printing the reason. */
-    void onEnd(BiConsumer<RoomId, RuntimeException> handler) {
+    public void onEnd(BiConsumer<RoomId, RuntimeException> handler) {
         onEnd = handler;
     }
 
@@ -123,7 +123,7 @@ final class StderrNotices implements ClientListener {
     public void onConnected(String server) {}
 
     /** Prints a line. */
-    void tell(String event) {
+    public void tell(String event) {
         if (isNew.test(event)) {
             err.println("unibus: " + PrintableText.of(event));
             err.flush();

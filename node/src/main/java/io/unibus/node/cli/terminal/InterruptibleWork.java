@@ -5,7 +5,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 
 /** Runs the long task of a command, with its progress and a shutdown hook that interrupts it. */
 public final class InterruptibleWork {
@@ -39,7 +38,20 @@ public final class InterruptibleWork {
         Thread worker = Thread.currentThread();
         ProgressListener shown = ProgressLine.onTerminal(err);
         CountDownLatch ended = new CountDownLatch(1);
-        Thread hook = new Thread(
+        ProgressListener progress = (step, done, total) -> {
+            if (worker.isInterrupted()) {
+                throw new CancellationException("asked to end");
+            }
+            shown.at(step, done, total);
+        };
+        return ExitHook.during(
+                () -> {
+                    try {
+                        return work.run(progress);
+                    } finally {
+                        ended.countDown();
+                    }
+                },
                 () -> {
                     worker.interrupt();
                     ExitWaits.await(ended, endLimit);
@@ -48,28 +60,6 @@ public final class InterruptibleWork {
                         err.println("unibus: interrupted. " + ifInterrupted);
                         err.flush();
                     });
-                },
-                "shutdown-hook");
-        Runtime.getRuntime().addShutdownHook(hook);
-        try {
-            return work.run((step, done, total) -> {
-                if (worker.isInterrupted()) {
-                    throw new CancellationException("asked to end");
-                }
-                shown.at(step, done, total);
-            });
-        } finally {
-            ended.countDown();
-            removeOrAwait(hook);
-        }
-    }
-
-    /** Removes the shutdown hook. If it runs already, waits until it ends the process, so that nothing else is printed. */
-    private static void removeOrAwait(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
-            new Semaphore(0).acquireUninterruptibly();
-        }
+                });
     }
 }

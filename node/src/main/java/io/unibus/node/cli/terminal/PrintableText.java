@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 
 /** Escapes text from other peers, so that it stays on one line and cannot control the terminal. */
 public final class PrintableText {
+    private static final int DELETE = 0x7F;
     private static final int NON_JOINER = 0x200C;
     private static final int JOINER = 0x200D;
     private static final int BLACK_FLAG = 0x1F3F4;
@@ -48,6 +49,19 @@ public final class PrintableText {
             }
             index = end;
         }
+        return printable.toString();
+    }
+
+    /** Returns the same JSON, with an escape for each character beyond ASCII that is not printable. */
+    public static String ofJson(byte[] json) {
+        StringBuilder printable = new StringBuilder(json.length);
+        new String(json, StandardCharsets.UTF_8).codePoints().forEach(character -> {
+            if (character < DELETE || isPrintable(character)) {
+                printable.appendCodePoint(character);
+            } else {
+                Character.toString(character).chars().forEach(unit -> printable.append(escape(unit)));
+            }
+        });
         return printable.toString();
     }
 

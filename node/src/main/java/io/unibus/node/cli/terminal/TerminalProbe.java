@@ -11,9 +11,9 @@ import java.util.Map;
  */
 public final class TerminalProbe {
     /** Standard input. */
-    static final int INPUT = 0;
+    public static final int INPUT = 0;
     /** Standard output. */
-    static final int OUTPUT = 1;
+    public static final int OUTPUT = 1;
     /** Standard error. */
     public static final int ERROR = 2;
 

@@ -2,6 +2,7 @@ package io.unibus.node.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 final class PrintableTextTest {
@@ -31,6 +32,13 @@ final class PrintableTextTest {
     void bytesThatAreNoUtf8AreEscapes() {
         assertThat(PrintableText.of(new byte[] {'K', -10, '\n', -61, -74, -30, -126}))
                 .isEqualTo("K\\xf6\\n\u00f6\\xe2\\x82");
+    }
+
+    @Test
+    void jsonKeepsItsMeaning() {
+        String json = "[\"\u00f6\u009b" + Character.toString(0xE0067) + "\"]\n";
+        assertThat(PrintableText.ofJson(json.getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo("[\"\u00f6\\u009b\\udb40\\udc67\"]\n");
     }
 
     @Test

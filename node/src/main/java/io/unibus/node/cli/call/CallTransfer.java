@@ -1,0 +1,91 @@
+package io.unibus.node.cli.call;
+
+import java.util.Arrays;
+import io.unibus.client.CallException;
+import io.unibus.node.host.ExitCode;
+import io.unibus.node.host.FatalException;
+import java.io.IOException;
+import java.io.InputStream;
+import io.unibus.protocol.frame.MessageType;
+import org.jspecify.annotations.Nullable;
+import io.unibus.client.call.OutgoingCall;
+import java.io.UncheckedIOException;
+
+
+/** Sends the body of one call while it prints the reply. Used once. */
+final class CallTransfer {
+    private static final int PIECE_BYTES = 128 * 1024;
+
+    private final OutgoingCall call;
+    private final TransferProgress progress;
+    private volatile @Nullable IOException inputFailure;
+    private volatile boolean isOutputClosed;
+
+    CallTransfer(OutgoingCall call, TransferProgress progress) {
+        this.call = call;
+        this.progress = progress;
+    }
+
+    /** Sends a stream as the body, in the background. The call does not wait for its end: a worker may need none of it. */
+    void send(InputStream body) {
+        DaemonThreads.start("call-input", () -> {
+            byte[] piece = new byte[PIECE_BYTES];
+            try {
+                for (int length = body.read(piece); length >= 0; length = body.read(piece)) {
+                    call.send(MessageType.BYTES, Arrays.copyOf(piece, length));
+                    progress.sent(length);
+                }
+                call.finish();
+            } catch (IOException e) {
+                inputFailure = e;
+                call.cancel();
+            } catch (CallException e) {
+                // The call is over, and the reader of the reply reports how.
+            }
+        });
+    }
+
+    /** Cancels the call, since nobody reads its reply. */
+    void outputClosed() {
+        isOutputClosed = true;
+        call.cancel();
+    }
+
+    /**
+     * Prints the reply to its end, and returns false if the output has not taken all of it.
+     *
+     * @throws CallException when the call fails
+     */
+    boolean receive(ReplyPrinter printer) {
+        InputStream reply = call.input();
+        byte[] piece = new byte[PIECE_BYTES];
+        try {
+            for (int length = reply.read(piece); length >= 0; length = reply.read(piece)) {
+                progress.received(length);
+                if (printer.isTerminal()) {
+                    progress.close();
+                }
+                if (!printer.print(piece, length)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            if (isOutputClosed) {
+                return false;
+            }
+            throw reasonOf(e);
+        } finally {
+            printer.finish();
+        }
+    }
+
+    private RuntimeException reasonOf(IOException failure) {
+        IOException input = inputFailure;
+        if (input != null) {
+            return new FatalException(
+                    ExitCode.UNEXPECTED, "cannot read standard input, so the call is cancelled: " + input.getMessage(), input);
+        }
+        return failure.getCause() instanceof CallException reason ? reason : new UncheckedIOException(failure);
+    }
+}

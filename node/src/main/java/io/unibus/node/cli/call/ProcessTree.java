@@ -1,0 +1,138 @@
+package io.unibus.node.cli.call;
+
+import java.util.ArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.function.Consumer;
+import java.time.Duration;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.nio.file.Path;
+import java.util.Set;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
+import java.util.UUID;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+
+/**
+ * A command with all processes that it starts. They are found as its descendants, by its session, and by a variable in their
+ * environment. A shell process, the guard, ends them at {@link #close}, and when this JVM dies.
+ * Thread-safe; closed by whoever started it.
+ */
+final class ProcessTree implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ProcessTree.class);
+    /** Longer than the guard's own limit. */
+    private static final Duration END_LIMIT = Duration.ofSeconds(8);
+
+    private static final String GUARD_SCRIPT = guardScript();
+    /** Also keeps the terminal's Ctrl-C from the command and its guard. macOS has none. */
+    private static final Optional<Path> SETSID = findProgram("setsid");
+
+    private final Process command;
+    private final Process guard;
+    private final AtomicBoolean isEnding = new AtomicBoolean();
+
+    private ProcessTree(Process command, Process guard) {
+        this.command = command;
+        this.guard = guard;
+    }
+
+    /**
+     * Starts a command without a shell. Its standard error is that of this process.
+     *
+     * @param environment changes the variables that it inherits
+     */
+    static ProcessTree start(List<String> words, Consumer<Map<String, String>> environment) throws IOException {
+        String mark = "CALL_TREE_" + UUID.randomUUID().toString().replace("-", "");
+        ProcessBuilder builder = inNewSession(words).redirectError(Redirect.INHERIT);
+        environment.accept(builder.environment());
+        builder.environment().put(mark, "1");
+        Process guard = startGuard(mark);
+        ProcessTree tree;
+        try {
+            tree = new ProcessTree(builder.start(), guard);
+        } catch (IOException e) {
+            guard.destroyForcibly();
+            throw e;
+        }
+        tree.tellGuard(Long.toString(tree.command.pid()));
+        return tree;
+    }
+
+    private static Process startGuard(String mark) throws IOException {
+        ProcessBuilder guard = inNewSession(List.of("/bin/sh", "-c", GUARD_SCRIPT, "unibus-serve-guard", mark))
+                .redirectOutput(Redirect.DISCARD)
+                .redirectError(Redirect.DISCARD);
+        guard.environment().keySet().retainAll(Set.of("PATH"));
+        guard.environment().merge("PATH", "/usr/bin:/bin", (own, usual) -> usual + ":" + own);
+        return guard.start();
+    }
+
+    private static ProcessBuilder inNewSession(List<String> words) {
+        List<String> all = new ArrayList<>();
+        SETSID.ifPresent(setsid -> all.addAll(List.of(setsid.toString(), "--")));
+        all.addAll(words);
+        return new ProcessBuilder(all);
+    }
+
+    /** Returns the file that a shell would run for a name. */
+    static Optional<Path> findProgram(String name) {
+        Stream<Path> candidates = name.contains("/")
+                ? Stream.of(Path.of(name))
+                : Stream.of(System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(":", -1))
+                        .map(directory -> Path.of(directory, name));
+        return candidates.filter(file -> Files.isRegularFile(file) && Files.isExecutable(file)).findFirst();
+    }
+
+    Process command() {
+        return command;
+    }
+
+    /** Begins to end all processes, without waiting. */
+    void end() {
+        if (isEnding.compareAndSet(false, true)) {
+            Stream<ProcessHandle> known = command.isAlive()
+                    ? Stream.concat(Stream.of(command.toHandle()), command.descendants())
+                    : Stream.empty();
+            tellGuard(known.map(process -> Long.toString(process.pid())).collect(Collectors.joining(" ")));
+        }
+    }
+
+    private void tellGuard(String line) {
+        try {
+            guard.getOutputStream().write((line + "\n").getBytes(StandardCharsets.US_ASCII));
+            guard.getOutputStream().flush();
+        } catch (IOException e) {
+            log.debug("the guard of a command is gone", e);
+        }
+    }
+
+    /** Ends all processes, and waits for that, also on an interrupted thread. */
+    @Override
+    public void close() {
+        end();
+        guard.onExit().completeOnTimeout(guard, END_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+        if (command.isAlive()) { // somebody has killed the guard
+            command.descendants().forEach(ProcessHandle::destroyForcibly);
+            command.toHandle().destroyForcibly();
+        }
+        guard.destroyForcibly();
+    }
+
+    private static String guardScript() {
+        try (InputStream script = Objects.requireNonNull(ProcessTree.class.getResourceAsStream("tree-guard.sh"))) {
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

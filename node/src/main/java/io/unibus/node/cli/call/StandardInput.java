@@ -1,0 +1,39 @@
+package io.unibus.node.cli.call;
+
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.io.PrintWriter;
+import io.unibus.node.cli.terminal.TerminalProbe;
+
+
+/** The standard input of this process, as the source of a body. */
+final class StandardInput {
+    private static final Path PATH = Path.of("/proc/self/fd/0");
+
+    private StandardInput() {}
+
+    /** Returns it, or an empty stream if it is closed. Tells a person at a terminal that it is awaited. */
+    static InputStream open(PrintWriter err) {
+        if (TerminalProbe.isTerminal(TerminalProbe.INPUT)) {
+            err.println("unibus: reading the body from the terminal; Ctrl-D ends it");
+            err.flush();
+        }
+        return wasClosed() ? InputStream.nullInputStream() : System.in;
+    }
+
+    /** Returns its length if it is a file, and 0 otherwise. */
+    static long length() {
+        return wasClosed() ? 0 : PATH.toFile().length();
+    }
+
+    /** Returns whether the process began without it. Then the JVM's own class library has taken the free descriptor. */
+    private static boolean wasClosed() {
+        try {
+            return Files.isSameFile(PATH, Path.of(System.getProperty("java.home"), "lib", "modules"));
+        } catch (IOException e) {
+            return false; // as on systems without /proc
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package io.unibus.node.cli.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static io.unibus.node.cli.call.ServiceScene.awaitGone;
+import static io.unibus.node.cli.call.ServiceScene.exitCode;
+import static io.unibus.node.cli.call.ServiceScene.lines;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import java.io.BufferedReader;
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallRequest;
+import java.util.concurrent.CountDownLatch;
+import java.util.HexFormat;
+import java.util.List;
+import java.security.MessageDigest;
+import io.unibus.client.call.OutgoingCall;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Random;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Timeout;
+import io.unibus.node.cli.CommandRun;
+
+/** Runs {@code serve}, {@code call} and {@code who} against a node, as processes where signals or pipes matter. */
+@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("NullAway.Init")
+@Tag("long")
+final class CallCommandsIT {
+    private static ServiceScene scene;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        scene = new ServiceScene(directory);
+    }
+
+    @AfterAll
+    static void stop() {
+        scene.close();
+    }
+
+    @Test
+    void fileIsHashedAndAStoppedCallerLeavesNoChild() throws Exception {
+        Process serve = scene.serve("sum", "--allow Alice", "echo $$; exec sha256sum");
+        byte[] file = new byte[5 << 20];
+        new Random(1).nextBytes(file);
+        Process whole = scene.start("alice", "call team sum --from Bob");
+        try (OutputStream input = whole.getOutputStream()) {
+            input.write(file);
+        }
+        assertThat(new String(whole.getInputStream().readAllBytes(), UTF_8))
+                .endsWith(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(file)) + "  -\n");
+        assertThat(exitCode(whole)).isZero();
+        assertThat(scene.run("bob", "call team sum x").err()).endsWith("(not-allowed)\n");
+
+        Process stopped = scene.start("alice", "call team sum");
+        String child = lines(stopped.getInputStream()).readLine();
+        stopped.toHandle().destroy();
+
+        assertThat(exitCode(stopped)).isEqualTo(143);
+        assertThat(stopped.getErrorStream()).isEmpty();
+        awaitGone(child);
+        serve.toHandle().destroy();
+        assertThat(exitCode(serve)).isZero();
+    }
+
+    @Test
+    void sigtermLetsACallFinish() throws Exception {
+        Process serve = scene.serve("slow", "", "echo begun; cat");
+        OutgoingCall call = scene.alice.call("slow");
+        BufferedReader reply = lines(call.input());
+        assertThat(reply.readLine()).isEqualTo("begun");
+
+        serve.toHandle().destroy();
+
+        assertThat(serve.errorReader(UTF_8).readLine()).contains("finishing what runs, for at most 30 s");
+        call.send("late");
+        call.finish();
+        assertThat(reply.lines()).containsExactly("late");
+        assertThat(exitCode(serve)).isZero();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void endOfTheGraceCancelsCallsAndEndsTheirProcesses() throws Exception {
+        Process serve = scene.serve("endless", "--grace 0s", "sleep 300 & echo $$ $!; wait");
+        OutgoingCall call = scene.alice.stream("endless", "");
+        String pids = call.next().orElseThrow().text().strip();
+
+        serve.toHandle().destroy();
+
+        assertThat(exitCode(serve)).isZero();
+        assertThat(catchThrowableOfType(CallException.class, call::next).code()).isEqualTo(CallException.CANCELLED);
+        awaitGone(pids);
+    }
+
+    @Test
+    void killedServeTakesItsProcessesAlong() throws Exception {
+        Process serve = scene.serve("doomed", "", "echo $$ $(setsid sleep 300 >/dev/null & echo $!); exec sleep 300");
+        try (OutgoingCall call = scene.alice.stream("doomed", "")) {
+            String pids = lines(call.input()).readLine();
+
+            serve.destroyForcibly();
+
+            awaitGone(pids);
+        }
+    }
+
+    @Test
+    void closedInputIsAnEmptyBodyAndAClosedOutputCancels() throws Exception {
+        CountDownLatch ended = new CountDownLatch(1);
+        ServiceHandle service = scene.bob.serve("count", call -> {
+            call.send(call.bytes().length + "\n");
+            try {
+                ended.await();
+            } finally {
+                ended.countDown();
+            }
+        });
+        Process call = scene.startBy(List.of("sh", "-c", "exec \"$@\" <&-", "sh"), "alice", "call team count");
+        assertThat(lines(call.getInputStream()).readLine()).isEqualTo("0");
+
+        call.getInputStream().close();
+
+        assertThat(exitCode(call)).isEqualTo(1);
+        assertThat(call.getErrorStream()).isEmpty();
+        assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+        service.close();
+    }
+
+    @Test
+    void exitCodeTellsWhetherToTryAgainAndTextsAreEscaped() {
+        ServiceOffer offer = ServiceOffer.named("one").concurrency(1).description("a\u001b[2J\u009bb");
+        ServiceHandle service = scene.bob.serve(offer, call -> {
+            if (call.next().orElseThrow().text().equals("fail")) {
+                throw new CallException(CallException.FAILED, "no\u001b[2J");
+            }
+            call.send("held");
+            call.bytes();
+        });
+        assertThat(scene.run("alice", "call team one fail")).isEqualTo(new CommandRun(1, "", "unibus: no\\u001b[2J (failed)\n"));
+        assertThat(scene.run("alice", "call team one fail --from Alice").exitCode()).isEqualTo(69);
+        assertThat(scene.run("alice", "call team one fail --from Eve").err()).contains("no member of the room has the signed name Eve");
+        try (OutgoingCall holder = scene.alice.call(CallRequest.to("one").text("hold"))) {
+            assertThat(holder.next()).isPresent();
+            assertThat(scene.run("alice", "call team one fail").exitCode()).isEqualTo(75);
+        }
+        assertThat(scene.run("alice", "who team").out()).containsPattern("Bob +[0-9a-f]{8} +one +1 call +a\\\\u001b\\[2J\\\\u009bb\n");
+        service.close();
+    }
+}
