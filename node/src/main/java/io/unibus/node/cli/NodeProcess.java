@@ -1,9 +1,9 @@
 package io.unibus.node.cli;
 
-import io.unibus.node.cli.terminal.ProcessSignals;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
 import io.unibus.node.cli.terminal.ExitWaits;
+import io.unibus.node.cli.terminal.ProcessSignals;
 import io.unibus.node.cli.terminal.StandardOutput;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;

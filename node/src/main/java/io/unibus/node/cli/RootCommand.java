@@ -1,9 +1,6 @@
 package io.unibus.node.cli;
 
 import io.unibus.client.CallException;
-import io.unibus.node.cli.call.CallCommand;
-import io.unibus.node.cli.call.ServeCommand;
-import io.unibus.node.cli.call.WhoCommand;
 import io.unibus.client.ClientException;
 import io.unibus.client.IdentityException;
 import io.unibus.client.OutboxFullException;
@@ -15,6 +12,9 @@ import io.unibus.client.RoomRolledBackException;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
+import io.unibus.node.cli.call.CallCommand;
+import io.unibus.node.cli.call.ServeCommand;
+import io.unibus.node.cli.call.WhoCommand;
 import io.unibus.node.cli.operator.CaCommand;
 import io.unibus.node.cli.operator.ClusterCommand;
 import io.unibus.node.cli.operator.ClusterKeyCommand;

@@ -1,11 +1,10 @@
 package io.unibus.node.cli.call;
 
 import io.unibus.client.CallException;
-import java.util.function.Consumer;
-import java.io.IOException;
 import io.unibus.client.call.IncomingCall;
+import java.io.IOException;
 import java.io.OutputStream;
-
+import java.util.function.Consumer;
 
 /** Gives calls and jobs to a backend, and tells the operator of those that fail. Thread-safe. */
 final class BackendHandler {

@@ -1,16 +1,16 @@
 package io.unibus.node.cli.call;
 
-import java.util.function.BiConsumer;
 import io.unibus.client.BusRoom;
-import io.unibus.protocol.Endpoint;
 import io.unibus.client.Identity;
-import java.util.List;
-import io.unibus.node.cli.peer.MemberReference;
+import io.unibus.client.UnibusClient;
 import io.unibus.node.cli.options.PeerCommand;
-import java.io.PrintWriter;
+import io.unibus.node.cli.peer.MemberReference;
 import io.unibus.node.cli.peer.RekeyOption;
 import io.unibus.node.cli.peer.StderrNotices;
-import io.unibus.client.UnibusClient;
+import io.unibus.protocol.Endpoint;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.function.BiConsumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
@@ -42,7 +42,9 @@ abstract class BusRoomCommand extends PeerCommand {
     static Endpoint[] members(BusRoom room, List<String> names) {
         return names.stream()
                 .map(name -> new MemberReference(name)
-                        .in(() -> room.verify().map(chain -> chain.state().members().values()).orElse(List.of())))
+                        .in(() -> room.verify()
+                                .map(chain -> chain.state().members().values())
+                                .orElse(List.of())))
                 .toArray(Endpoint[]::new);
     }
 }

@@ -1,18 +1,18 @@
 package io.unibus.node.cli.call;
 
-import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.client.BusRoom;
-import io.unibus.client.call.CallRequest;
 import io.unibus.client.ControlPlaneClient;
-import java.time.Duration;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.cli.terminal.ExitHook;
 import io.unibus.client.Identity;
-import java.util.List;
+import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
+import io.unibus.node.cli.options.ArgumentConverters;
+import io.unibus.node.cli.terminal.ExitHook;
 import io.unibus.node.cli.terminal.PipeWatcher;
 import io.unibus.node.cli.terminal.StandardOutput;
 import io.unibus.node.cli.terminal.TerminalProbe;
+import io.unibus.node.host.ExitCode;
+import java.time.Duration;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
 import picocli.CommandLine.Option;
@@ -41,7 +41,11 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String service;
 
-    @Parameters(index = "2..*", arity = "0..*", paramLabel = "TEXT", description = "The body; words are joined by a space.")
+    @Parameters(
+            index = "2..*",
+            arity = "0..*",
+            paramLabel = "TEXT",
+            description = "The body; words are joined by a space.")
     private List<String> words = List.of();
 
     @Option(
@@ -57,7 +61,10 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
             description = "Take a worker only from this member, by endpoint or signed name; repeatable. Default: any.")
     private List<String> workers = List.of();
 
-    @Option(names = {"-H", "--header"}, paramLabel = "NAME:VALUE", description = "A header of the call; repeatable.")
+    @Option(
+            names = {"-H", "--header"},
+            paramLabel = "NAME:VALUE",
+            description = "A header of the call; repeatable.")
     private List<String> headers = List.of();
 
     private ExitCode exitCode = ExitCode.OK;

@@ -1,16 +1,15 @@
 package io.unibus.node.cli.call;
 
-import java.util.Arrays;
 import io.unibus.client.CallException;
+import io.unibus.client.call.OutgoingCall;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
+import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
-import io.unibus.protocol.frame.MessageType;
-import org.jspecify.annotations.Nullable;
-import io.unibus.client.call.OutgoingCall;
 import java.io.UncheckedIOException;
-
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Sends the body of one call while it prints the reply. Used once. */
 final class CallTransfer {
@@ -84,7 +83,9 @@ final class CallTransfer {
         IOException input = inputFailure;
         if (input != null) {
             return new FatalException(
-                    ExitCode.UNEXPECTED, "cannot read standard input, so the call is cancelled: " + input.getMessage(), input);
+                    ExitCode.UNEXPECTED,
+                    "cannot read standard input, so the call is cancelled: " + input.getMessage(),
+                    input);
         }
         return failure.getCause() instanceof CallException reason ? reason : new UncheckedIOException(failure);
     }

@@ -1,24 +1,23 @@
 package io.unibus.node.cli.call;
 
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.nio.ByteBuffer;
 import io.unibus.client.CallException;
-import java.util.concurrent.ConcurrentHashMap;
-import java.time.Duration;
+import io.unibus.protocol.chain.MemberName;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import io.unibus.protocol.chain.MemberName;
-import java.io.OutputStream;
-import java.util.regex.Pattern;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-
 
 /** Runs one process for each task: the body is its input, and its output is the reply. The task ends when it exits. */
 final class CommandBackend implements ServiceBackend {
@@ -42,7 +41,8 @@ final class CommandBackend implements ServiceBackend {
         ProcessTree tree = start(task);
         running.add(tree);
         try (tree) {
-            DaemonThreads.start("serve-input", () -> feed(task.body(), tree.command().getOutputStream()));
+            DaemonThreads.start(
+                    "serve-input", () -> feed(task.body(), tree.command().getOutputStream()));
             relay(tree, reply);
             int exitCode = tree.command().waitFor();
             if (exitCode != 0) {
@@ -67,8 +67,9 @@ final class CommandBackend implements ServiceBackend {
         environment.put("CALL_SERVICE", task.service());
         environment.put("CALLER_ENDPOINT", task.caller().nkey());
         environment.put("CALLER_NAME", task.callerName().map(MemberName::value).orElse(""));
-        task.headers().forEach((name, value) -> environment.put(
-                "CALL_HEADER_" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"), value));
+        task.headers()
+                .forEach((name, value) -> environment.put(
+                        "CALL_HEADER_" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"), value));
         task.job().ifPresent(attempt -> {
             environment.put("JOB_ID", attempt.jobId());
             environment.put("JOB_ATTEMPT", Integer.toString(attempt.number()));
@@ -92,7 +93,8 @@ final class CommandBackend implements ServiceBackend {
     /** Copies the output. Another thread reads it, since an interrupt does not end the read of a pipe. */
     private static void relay(ProcessTree tree, OutputStream reply) throws IOException, InterruptedException {
         BlockingQueue<ByteBuffer> pieces = new ArrayBlockingQueue<>(1);
-        Thread reader = DaemonThreads.start("serve-output", () -> read(tree.command().getInputStream(), pieces));
+        Thread reader =
+                DaemonThreads.start("serve-output", () -> read(tree.command().getInputStream(), pieces));
         try {
             int silentPolls = 0;
             while (silentPolls < MOST_SILENT_POLLS) {

@@ -1,22 +1,22 @@
 package io.unibus.node.cli.call;
 
-import java.io.ByteArrayInputStream;
 import io.unibus.client.CallException;
-import java.time.Duration;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
-import java.util.Locale;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
 import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 
 /** Sends one request to one HTTP server for each task, and streams the response back. Follows no redirect and uses no proxy. */
 final class HttpBackend implements ServiceBackend {
@@ -56,10 +56,12 @@ final class HttpBackend implements ServiceBackend {
             throw new CallException(BAD_REQUEST, "http-method must be one of " + String.join(", ", METHODS));
         }
         try {
-            HttpRequest.Builder request = HttpRequest.newBuilder(target.resolve(task.headers().getOrDefault("http-path", "")));
+            HttpRequest.Builder request =
+                    HttpRequest.newBuilder(target.resolve(task.headers().getOrDefault("http-path", "")));
             describe(task, request);
             boolean hasBody = !method.equals("GET") && !method.equals("HEAD");
-            return request.method(method, hasBody ? publisher(task.body()) : BodyPublishers.noBody()).build();
+            return request.method(method, hasBody ? publisher(task.body()) : BodyPublishers.noBody())
+                    .build();
         } catch (IllegalArgumentException e) {
             throw new CallException(BAD_REQUEST, String.valueOf(e.getMessage()));
         }
@@ -72,10 +74,13 @@ final class HttpBackend implements ServiceBackend {
             }
         });
         request.header("Caller-Endpoint", task.caller().nkey());
-        task.callerName().ifPresent(name -> request.header(
-                "Caller-Name", URLEncoder.encode(name.value(), StandardCharsets.UTF_8).replace("+", "%20")));
-        task.job().ifPresent(attempt ->
-                request.header("Job-Id", attempt.jobId()).header("Job-Attempt", Integer.toString(attempt.number())));
+        task.callerName()
+                .ifPresent(name -> request.header(
+                        "Caller-Name",
+                        URLEncoder.encode(name.value(), StandardCharsets.UTF_8).replace("+", "%20")));
+        task.job()
+                .ifPresent(attempt -> request.header("Job-Id", attempt.jobId())
+                        .header("Job-Attempt", Integer.toString(attempt.number())));
     }
 
     private static BodyPublisher publisher(InputStream body) throws IOException {
@@ -88,7 +93,9 @@ final class HttpBackend implements ServiceBackend {
     /** Returns the status. The response is pushed to the reply, since its stream would ignore an interrupt in Java 17. */
     private int exchange(HttpRequest request, OutputStream reply) throws InterruptedException {
         try {
-            return http.send(request, BodyHandlers.ofByteArrayConsumer(piece -> piece.ifPresent(bytes -> write(bytes, reply))))
+            return http.send(
+                            request,
+                            BodyHandlers.ofByteArrayConsumer(piece -> piece.ifPresent(bytes -> write(bytes, reply))))
                     .statusCode();
         } catch (IOException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {

@@ -1,11 +1,11 @@
 package io.unibus.node.cli.call;
 
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.net.URI;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
-import java.net.URISyntaxException;
 
 /** The URL of {@code serve --http}, and the addresses below it that a caller may reach. */
 record HttpTarget(URI url) {
@@ -41,7 +41,8 @@ record HttpTarget(URI url) {
         String base = path.startsWith("/") ? url.toString().replaceFirst("/$", "") : url.toString();
         return parse(path)
                 .filter(relative -> (path.startsWith("/") && !path.startsWith("//")) || path.startsWith("?"))
-                .filter(relative -> relative.getFragment() == null && path.chars().allMatch(c -> c < 0x7F))
+                .filter(relative ->
+                        relative.getFragment() == null && path.chars().allMatch(c -> c < 0x7F))
                 .filter(relative -> !AMBIGUOUS.matcher(relative.getPath()).find())
                 .flatMap(relative -> parse(base + path))
                 .orElseThrow(() -> new IllegalArgumentException(

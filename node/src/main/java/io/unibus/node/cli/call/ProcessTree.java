@@ -1,27 +1,27 @@
 package io.unibus.node.cli.call;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.nio.file.Path;
 import java.util.Set;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
 import java.util.UUID;
-import java.io.UncheckedIOException;
-import java.lang.ProcessBuilder.Redirect;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A command with all processes that it starts. They are found as its descendants, by its session, and by a variable in their
@@ -88,9 +88,13 @@ final class ProcessTree implements AutoCloseable {
     static Optional<Path> findProgram(String name) {
         Stream<Path> candidates = name.contains("/")
                 ? Stream.of(Path.of(name))
-                : Stream.of(System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(":", -1))
+                : Stream.of(System.getenv()
+                                .getOrDefault("PATH", "/usr/bin:/bin")
+                                .split(":", -1))
                         .map(directory -> Path.of(directory, name));
-        return candidates.filter(file -> Files.isRegularFile(file) && Files.isExecutable(file)).findFirst();
+        return candidates
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
     }
 
     Process command() {
@@ -120,7 +124,9 @@ final class ProcessTree implements AutoCloseable {
     @Override
     public void close() {
         end();
-        guard.onExit().completeOnTimeout(guard, END_LIMIT.toMillis(), TimeUnit.MILLISECONDS).join();
+        guard.onExit()
+                .completeOnTimeout(guard, END_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
         if (command.isAlive()) { // somebody has killed the guard
             command.descendants().forEach(ProcessHandle::destroyForcibly);
             command.toHandle().destroyForcibly();

@@ -1,13 +1,12 @@
 package io.unibus.node.cli.call;
 
+import io.unibus.node.cli.terminal.PrintableText;
+import io.unibus.node.cli.terminal.TerminalProbe;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.stream.Collectors;
-import java.io.PrintStream;
-import io.unibus.node.cli.terminal.PrintableText;
-import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
-import io.unibus.node.cli.terminal.TerminalProbe;
-
 
 /** Writes a reply as it arrives: unchanged into a file or pipe, and with control characters escaped to a terminal. Not thread-safe. */
 final class ReplyPrinter {

@@ -1,19 +1,19 @@
 package io.unibus.node.cli.call;
 
-import io.unibus.node.cli.options.ArgumentConverters;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
-import java.time.Duration;
 import io.unibus.client.Identity;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import io.unibus.node.cli.terminal.ProcessSignals;
+import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.peer.StderrNotices;
-import io.unibus.client.UnibusClient;
+import io.unibus.node.cli.terminal.ProcessSignals;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -44,7 +44,11 @@ public final class ServeCommand extends BusRoomCommand {
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String service;
 
-    @Parameters(index = "2..*", arity = "0..*", paramLabel = "COMMAND", description = "The program and its arguments, after --.")
+    @Parameters(
+            index = "2..*",
+            arity = "0..*",
+            paramLabel = "COMMAND",
+            description = "The program and its arguments, after --.")
     private List<String> command = List.of();
 
     @Option(
@@ -132,8 +136,10 @@ public final class ServeCommand extends BusRoomCommand {
         bus.run();
         offered.close();
         if (signals.get() > 0 && !offered.awaitIdle(Duration.ZERO)) {
-            DaemonThreads.start("message", () -> notices.tell(
-                    "finishing what runs, for at most " + grace.toSeconds() + " s; Ctrl-C cuts that short"));
+            DaemonThreads.start(
+                    "message",
+                    () -> notices.tell(
+                            "finishing what runs, for at most " + grace.toSeconds() + " s; Ctrl-C cuts that short"));
             awaitIdle(offered);
         }
     }
@@ -141,7 +147,9 @@ public final class ServeCommand extends BusRoomCommand {
     private void awaitIdle(ServiceHandle offered) {
         long start = System.nanoTime();
         boolean isIdle = false;
-        while (!isIdle && signals.get() == 1 && Duration.ofNanos(System.nanoTime() - start).compareTo(grace) < 0) {
+        while (!isIdle
+                && signals.get() == 1
+                && Duration.ofNanos(System.nanoTime() - start).compareTo(grace) < 0) {
             isIdle = offered.awaitIdle(SIGNAL_CHECK);
         }
     }

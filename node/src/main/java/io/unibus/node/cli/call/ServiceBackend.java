@@ -4,7 +4,6 @@ import io.unibus.client.CallException;
 import java.io.IOException;
 import java.io.OutputStream;
 
-
 /** The program behind {@code unibus serve}. Thread-safe. */
 interface ServiceBackend extends AutoCloseable {
     /**

@@ -1,13 +1,12 @@
 package io.unibus.node.cli.call;
 
-import io.unibus.protocol.Endpoint;
 import io.unibus.client.call.IncomingCall;
-import java.io.InputStream;
 import io.unibus.client.call.InstanceInfo;
-import java.util.Map;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
+import java.io.InputStream;
+import java.util.Map;
 import java.util.Optional;
-
 
 /**
  * A call, or an attempt at a job, as a {@link ServiceBackend} gets it.

@@ -1,12 +1,11 @@
 package io.unibus.node.cli.call;
 
-import java.nio.file.Files;
+import io.unibus.node.cli.terminal.TerminalProbe;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Path;
 import java.io.PrintWriter;
-import io.unibus.node.cli.terminal.TerminalProbe;
-
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /** The standard input of this process, as the source of a body. */
 final class StandardInput {

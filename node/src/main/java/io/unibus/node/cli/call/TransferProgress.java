@@ -1,12 +1,11 @@
 package io.unibus.node.cli.call;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.CountDownLatch;
-import java.time.Duration;
 import io.unibus.node.cli.terminal.ExitWaits;
-import java.util.Locale;
 import java.io.PrintWriter;
-
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Shows the bytes of a call in one line of a terminal, once it has moved a megabyte. Only its own thread prints, so a stopped

@@ -1,15 +1,15 @@
 package io.unibus.node.cli.call;
 
-import java.util.Comparator;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.call.InstanceInfo;
-import io.unibus.node.cli.options.JsonOption;
-import io.unibus.protocol.JsonWriter;
-import java.util.List;
-import io.unibus.protocol.chain.MemberName;
 import io.unibus.client.call.ServiceInfo;
+import io.unibus.node.cli.options.JsonOption;
 import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.chain.MemberName;
+import java.util.Comparator;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -52,7 +52,9 @@ public final class WhoCommand extends BusRoomCommand {
                 table.row(member(instance), id, "-", "-", "");
             }
             for (ServiceInfo service : instance.services()) {
-                String takes = service.capacity() + (service.takesJobs() ? " job" : " call") + (service.capacity() == 1 ? "" : "s");
+                String takes = service.capacity()
+                        + (service.takesJobs() ? " job" : " call")
+                        + (service.capacity() == 1 ? "" : "s");
                 table.row(member(instance), id, service.name(), takes, service.description());
             }
         }

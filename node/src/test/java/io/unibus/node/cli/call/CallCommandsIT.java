@@ -1,33 +1,33 @@
 package io.unibus.node.cli.call;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.unibus.node.cli.call.ServiceScene.awaitGone;
 import static io.unibus.node.cli.call.ServiceScene.exitCode;
 import static io.unibus.node.cli.call.ServiceScene.lines;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import java.io.BufferedReader;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallRequest;
-import java.util.concurrent.CountDownLatch;
-import java.util.HexFormat;
-import java.util.List;
-import java.security.MessageDigest;
 import io.unibus.client.call.OutgoingCall;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import java.util.Random;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Timeout;
 import io.unibus.node.cli.CommandRun;
+import java.io.BufferedReader;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code serve}, {@code call} and {@code who} against a node, as processes where signals or pipes matter. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -56,7 +56,8 @@ final class CallCommandsIT {
             input.write(file);
         }
         assertThat(new String(whole.getInputStream().readAllBytes(), UTF_8))
-                .endsWith(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(file)) + "  -\n");
+                .endsWith(HexFormat.of()
+                                .formatHex(MessageDigest.getInstance("SHA-256").digest(file)) + "  -\n");
         assertThat(exitCode(whole)).isZero();
         assertThat(scene.run("bob", "call team sum x").err()).endsWith("(not-allowed)\n");
 
@@ -145,14 +146,18 @@ final class CallCommandsIT {
             call.send("held");
             call.bytes();
         });
-        assertThat(scene.run("alice", "call team one fail")).isEqualTo(new CommandRun(1, "", "unibus: no\\u001b[2J (failed)\n"));
-        assertThat(scene.run("alice", "call team one fail --from Alice").exitCode()).isEqualTo(69);
-        assertThat(scene.run("alice", "call team one fail --from Eve").err()).contains("no member of the room has the signed name Eve");
+        assertThat(scene.run("alice", "call team one fail"))
+                .isEqualTo(new CommandRun(1, "", "unibus: no\\u001b[2J (failed)\n"));
+        assertThat(scene.run("alice", "call team one fail --from Alice").exitCode())
+                .isEqualTo(69);
+        assertThat(scene.run("alice", "call team one fail --from Eve").err())
+                .contains("no member of the room has the signed name Eve");
         try (OutgoingCall holder = scene.alice.call(CallRequest.to("one").text("hold"))) {
             assertThat(holder.next()).isPresent();
             assertThat(scene.run("alice", "call team one fail").exitCode()).isEqualTo(75);
         }
-        assertThat(scene.run("alice", "who team").out()).containsPattern("Bob +[0-9a-f]{8} +one +1 call +a\\\\u001b\\[2J\\\\u009bb\n");
+        assertThat(scene.run("alice", "who team").out())
+                .containsPattern("Bob +[0-9a-f]{8} +one +1 call +a\\\\u001b\\[2J\\\\u009bb\n");
         service.close();
     }
 }

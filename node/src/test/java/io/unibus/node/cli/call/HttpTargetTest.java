@@ -3,8 +3,8 @@ package io.unibus.node.cli.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import org.junit.jupiter.api.Test;
 import java.net.URI;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,8 +26,21 @@ final class HttpTargetTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "/../admin", "/a/%2e%2E/%2e%2e/admin", "/%252e%252e/admin", "/..;/admin", "/a%5cb", "/%c0%ae%c0%ae/", "/a%00",
-                "//other.invalid/", "http://other.invalid/", "@other.invalid", ".invalid", "-admin", "1", "/a#b", "/a b"
+                "/../admin",
+                "/a/%2e%2E/%2e%2e/admin",
+                "/%252e%252e/admin",
+                "/..;/admin",
+                "/a%5cb",
+                "/%c0%ae%c0%ae/",
+                "/a%00",
+                "//other.invalid/",
+                "http://other.invalid/",
+                "@other.invalid",
+                ".invalid",
+                "-admin",
+                "1",
+                "/a#b",
+                "/a b"
             })
     void pathThatMayLeaveTheUrlIsRefused(String path) {
         assertThatIllegalArgumentException().isThrownBy(() -> target("/api").resolve(path));
@@ -36,7 +49,8 @@ final class HttpTargetTest {
 
     @Test
     void queryOfTheOperatorIsNotExtended() {
-        assertThatIllegalArgumentException().isThrownBy(() -> target("/api?user=guest").resolve("?user=root"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> target("/api?user=guest").resolve("?user=root"));
     }
 
     private static HttpTarget target(String path) {

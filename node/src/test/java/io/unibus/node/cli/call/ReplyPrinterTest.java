@@ -1,12 +1,11 @@
 package io.unibus.node.cli.call;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import org.junit.jupiter.api.Test;
-
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 final class ReplyPrinterTest {
     private static final String REPLY = "K\u00f6ln \ud83d\ude00\r\n\u001b[2J\u009b\tover\rwritten";

@@ -1,44 +1,44 @@
 package io.unibus.node.cli.call;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static io.unibus.node.cli.call.ServiceScene.SOON;
 import static io.unibus.node.cli.call.ServiceScene.awaitGone;
 import static io.unibus.node.cli.call.ServiceScene.lines;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayDeque;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.concurrent.BlockingQueue;
-import java.io.ByteArrayInputStream;
-import io.unibus.client.CallException;
-import io.unibus.client.call.CallReply;
-import io.unibus.client.call.CallRequest;
-import java.util.stream.Collectors;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.Deque;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.List;
-import io.unibus.protocol.frame.MessageType;
-import io.unibus.client.call.OutgoingCall;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import java.net.URI;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.protocol.frame.MessageType;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Calls real commands and a real HTTP server through a node, as {@code unibus serve} offers them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -71,7 +71,8 @@ final class ServiceBackendsIT {
     void commandGetsTheBodyAndItsCaller() {
         CallRequest request = script("cat; echo \" $CALLER_NAME $CALL_HEADER_TRACE_ID $CALL_HEADER_PATH\"");
 
-        CallReply reply = scene.alice.request(request.text("$HOME;").header("trace-id", "7").header("path", "/x"));
+        CallReply reply = scene.alice.request(
+                request.text("$HOME;").header("trace-id", "7").header("path", "/x"));
 
         assertThat(reply.text()).isEqualTo("$HOME; Alice 7 /x\n");
     }
@@ -103,7 +104,10 @@ final class ServiceBackendsIT {
 
     @Test
     void backgroundProcessesEndWithTheCommand() throws InterruptedException {
-        awaitGone(scene.alice.request(script("sleep 300 & echo $!; sleep 0.1")).text().strip());
+        awaitGone(scene.alice
+                .request(script("sleep 300 & echo $!; sleep 0.1"))
+                .text()
+                .strip());
     }
 
     @Test
@@ -139,18 +143,29 @@ final class ServiceBackendsIT {
 
     @Test
     void serverGetsTheRequestAndOnlyHarmlessHeaders() throws IOException {
-        CallRequest request = http(exchange -> respond(exchange, 200, String.join(
-                " ",
-                exchange.getRequestMethod(),
-                exchange.getRequestURI().toString(),
-                new String(exchange.getRequestBody().readAllBytes(), UTF_8),
-                Stream.of("Content-Length", "Content-Type", "Caller-Name", "Authorization")
-                        .map(name -> String.valueOf(exchange.getRequestHeaders().get(name)))
-                        .collect(Collectors.joining()))));
+        CallRequest request = http(exchange -> respond(
+                exchange,
+                200,
+                String.join(
+                        " ",
+                        exchange.getRequestMethod(),
+                        exchange.getRequestURI().toString(),
+                        new String(exchange.getRequestBody().readAllBytes(), UTF_8),
+                        Stream.of("Content-Length", "Content-Type", "Caller-Name", "Authorization")
+                                .map(name -> String.valueOf(
+                                        exchange.getRequestHeaders().get(name)))
+                                .collect(Collectors.joining()))));
 
-        assertThat(scene.alice.request(request.text("{}").header("content-type", "a/b").header("caller-name", "Bob").header("authorization", "x")).text())
+        assertThat(scene.alice
+                        .request(request.text("{}")
+                                .header("content-type", "a/b")
+                                .header("caller-name", "Bob")
+                                .header("authorization", "x"))
+                        .text())
                 .isEqualTo("POST /api {} [2][a/b][Alice]null");
-        assertThat(scene.alice.request(request.header("http-method", "get").header("http-path", "/a?b")).text())
+        assertThat(scene.alice
+                        .request(request.header("http-method", "get").header("http-path", "/a?b"))
+                        .text())
                 .startsWith("GET /api/a?b ");
         assertFails("bad-request", () -> scene.alice.request(request.header("http-path", "/../admin")));
         assertFails("bad-request", () -> scene.alice.request(request.header("http-method", "CONNECT")));
@@ -175,12 +190,15 @@ final class ServiceBackendsIT {
             OutgoingCall call = scene.alice.stream(forwardTo(server.getLocalPort()));
             try (Socket connection = server.accept()) {
                 connection.setSoTimeout((int) SOON.toMillis());
-                connection.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nfirst\n".getBytes(UTF_8));
+                connection
+                        .getOutputStream()
+                        .write("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\nfirst\n".getBytes(UTF_8));
                 assertThat(lines(call.input()).readLine()).isEqualTo("first");
 
                 call.cancel();
 
-                assertThat(new String(connection.getInputStream().readAllBytes(), UTF_8)).startsWith("POST /api ");
+                assertThat(new String(connection.getInputStream().readAllBytes(), UTF_8))
+                        .startsWith("POST /api ");
             }
         }
     }
@@ -196,7 +214,10 @@ final class ServiceBackendsIT {
                 seen.add("cut");
             }
         });
-        assertThat(scene.alice.request(request.bytes(MessageType.BYTES, new byte[3 << 20])).text()).isEqualTo("rest " + (2 << 20));
+        assertThat(scene.alice
+                        .request(request.bytes(MessageType.BYTES, new byte[3 << 20]))
+                        .text())
+                .isEqualTo("rest " + (2 << 20));
         seen.clear();
         OutgoingCall call = scene.alice.call(request.bytes(MessageType.BYTES, new byte[2 << 20]));
         assertThat(seen.take()).isEqualTo("began with " + (1 << 20));
@@ -213,7 +234,10 @@ final class ServiceBackendsIT {
     }
 
     private static void assertFails(String code, Runnable call) {
-        assertThatExceptionOfType(CallException.class).isThrownBy(call::run).extracting(CallException::code).isEqualTo(code);
+        assertThatExceptionOfType(CallException.class)
+                .isThrownBy(call::run)
+                .extracting(CallException::code)
+                .isEqualTo(code);
     }
 
     private CallRequest script(String script) {

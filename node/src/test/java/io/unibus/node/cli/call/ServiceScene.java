@@ -2,27 +2,27 @@ package io.unibus.node.cli.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.io.BufferedReader;
 import io.unibus.client.BusRoom;
-import java.time.Duration;
-import io.unibus.protocol.HistoryPolicy;
-import java.io.IOException;
 import io.unibus.client.Identity;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Map;
-import io.unibus.protocol.chain.MemberName;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.unibus.protocol.RoomPolicy;
-import java.nio.charset.StandardCharsets;
-import io.unibus.protocol.Subject;
-import java.util.concurrent.TimeUnit;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
-import java.io.InputStreamReader;
 import io.unibus.node.cli.CommandRun;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.MemberName;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** A node with the room {@code team} of Alice and Bob, a client of each, and their commands. Closing it ends all of them. */
 final class ServiceScene implements AutoCloseable {
@@ -87,11 +87,14 @@ final class ServiceScene implements AutoCloseable {
     }
 
     private List<String> words(String person, String command) {
-        return List.of((command + " --url " + node.http() + " --identity " + directory.resolve(person + ".seed")).split(" +"));
+        return List.of(
+                (command + " --url " + node.http() + " --identity " + directory.resolve(person + ".seed")).split(" +"));
     }
 
     static int exitCode(Process process) throws InterruptedException {
-        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).as("has ended").isTrue();
+        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS))
+                .as("has ended")
+                .isTrue();
         return process.exitValue();
     }
 
@@ -104,8 +107,12 @@ final class ServiceScene implements AutoCloseable {
         assertThat(pids).matches("\\d+( \\d+)*");
         long deadline = System.nanoTime() + SOON.toNanos();
         for (String pid : pids.split(" ", -1)) {
-            while (ProcessHandle.of(Long.parseLong(pid)).flatMap(process -> process.info().command()).isPresent()) {
-                assertThat(System.nanoTime() - deadline).as("process %s of %s lives", pid, pids).isNegative();
+            while (ProcessHandle.of(Long.parseLong(pid))
+                    .flatMap(process -> process.info().command())
+                    .isPresent()) {
+                assertThat(System.nanoTime() - deadline)
+                        .as("process %s of %s lives", pid, pids)
+                        .isNegative();
                 Thread.sleep(10);
             }
         }
