@@ -18,7 +18,7 @@ final class CallTransfer {
     private final OutgoingCall call;
     private final TransferProgress progress;
     private volatile @Nullable IOException inputFailure;
-    private volatile boolean isOutputClosed;
+    private boolean isOutputClosed;
 
     CallTransfer(OutgoingCall call, TransferProgress progress) {
         this.call = call;
@@ -45,9 +45,14 @@ final class CallTransfer {
     }
 
     /** Cancels the call, since nobody reads its reply. */
-    void outputClosed() {
+    synchronized void outputClosed() {
         isOutputClosed = true;
         call.cancel();
+    }
+
+    /** Returns whether the output was closed, once the cancel is on its way: an interrupt of its sender would drop it. */
+    private synchronized boolean isOutputClosed() {
+        return isOutputClosed;
     }
 
     /**
@@ -70,7 +75,7 @@ final class CallTransfer {
             }
             return true;
         } catch (IOException e) {
-            if (isOutputClosed) {
+            if (isOutputClosed()) {
                 return false;
             }
             throw reasonOf(e);
