@@ -13,6 +13,7 @@ import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.node.cli.call.CallCommand;
+import io.unibus.node.cli.call.JobCommand;
 import io.unibus.node.cli.call.ServeCommand;
 import io.unibus.node.cli.call.WhoCommand;
 import io.unibus.node.cli.operator.CaCommand;
@@ -74,6 +75,7 @@ final class RootCommand extends BaseCommand {
             ServeCommand.class,
             CallCommand.class,
             WhoCommand.class,
+            JobCommand.class,
             SnapshotCommand.class,
             MigrateCommand.class,
             RequestCommand.class,

@@ -2,6 +2,8 @@ package io.unibus.node.cli.call;
 
 import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.function.Consumer;
@@ -18,6 +20,12 @@ final class BackendHandler {
 
     void answer(IncomingCall call) throws IOException, InterruptedException {
         run(ServiceTask.of(call), call.output());
+    }
+
+    void work(IncomingJob job) throws IOException, InterruptedException {
+        JobOutput result = new JobOutput();
+        run(ServiceTask.of(job), result);
+        job.reply(MessageType.BYTES, result.bytes());
     }
 
     private void run(ServiceTask task, OutputStream reply) throws IOException, InterruptedException {

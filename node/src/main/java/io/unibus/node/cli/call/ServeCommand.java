@@ -34,6 +34,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  unibus serve --identity bob.seed team sum -- sha256sum",
             "  unibus serve team deploy --concurrency 1 --allow Alice -- ./deploy.sh --prod",
+            "  unibus serve queue ocr --jobs -- tesseract - -",
             "  unibus serve team ask --http http://127.0.0.1:8000/ask"
         })
 public final class ServeCommand extends BusRoomCommand {
@@ -71,6 +72,9 @@ public final class ServeCommand extends BusRoomCommand {
             description = "Serve only this member, by endpoint or signed name; repeatable. Default: all.")
     private List<String> allowed = List.of();
 
+    @Option(names = "--jobs", description = "Work on the jobs of `unibus job submit`, instead of calls.")
+    private boolean jobs;
+
     @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
     private String description = "";
 
@@ -98,7 +102,9 @@ public final class ServeCommand extends BusRoomCommand {
                     loss.set(reason);
                     bus.stop();
                 });
-                serve(bus, room, room.serve(limited, handler::answer), notices);
+                ServiceHandle offered =
+                        jobs ? room.jobs().work(limited, handler::work) : room.serve(limited, handler::answer);
+                serve(bus, room, offered, notices);
                 RuntimeException reason = loss.get();
                 if (reason != null) {
                     throw reason;

@@ -2,8 +2,10 @@ package io.unibus.node.cli.call;
 
 import io.unibus.client.call.IncomingCall;
 import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.job.IncomingJob;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,16 @@ record ServiceTask(
         InstanceInfo caller = call.caller();
         return new ServiceTask(
                 call.service(), caller.endpoint(), caller.name(), call.headers(), Optional.empty(), call.input());
+    }
+
+    static ServiceTask of(IncomingJob job) {
+        return new ServiceTask(
+                job.service(),
+                job.submitter(),
+                job.submitterName(),
+                Map.of(),
+                Optional.of(new Attempt(job.id(), job.attempt())),
+                new ByteArrayInputStream(job.bytes()));
     }
 
     /** Returns its kind and its caller, for the operator. */

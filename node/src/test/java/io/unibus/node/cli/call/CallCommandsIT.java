@@ -13,6 +13,7 @@ import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.node.cli.CommandRun;
+import io.unibus.protocol.JsonObject;
 import java.io.BufferedReader;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code serve}, {@code call} and {@code who} against a node, as processes where signals or pipes matter. */
+/** Runs {@code serve}, {@code call}, {@code who} and {@code job} against a node, as processes where signals or pipes matter. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 @Tag("long")
@@ -134,6 +135,32 @@ final class CallCommandsIT {
         assertThat(call.getErrorStream()).isEmpty();
         assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
         service.close();
+    }
+
+    @Test
+    void jobsWaitForAWorkerAndAreListed() throws Exception {
+        String first = scene.run("alice", "job submit team shout --key one hello")
+                .out()
+                .strip();
+        assertThat(scene.run("alice", "job submit team shout --key one --wait --timeout 1s hello")
+                        .exitCode())
+                .isEqualTo(75);
+
+        Process serve = scene.serve(
+                "shout", "--jobs", "tr a-z A-Z | grep HELLO || exec yes; echo $JOB_ID $JOB_ATTEMPT $CALLER_NAME");
+
+        Process wait = scene.start("alice", "job submit team shout --key one --wait hello");
+        assertThat(lines(wait.getInputStream()).lines()).containsExactly("HELLO", first + " 1 Alice");
+        assertThat(exitCode(wait)).isZero();
+        CommandRun endless = scene.run("alice", "job submit team shout --wait bye");
+        assertThat(endless.err()).endsWith("(too-large)\n");
+        assertThat(endless.exitCode()).isEqualTo(1);
+        assertThat(JsonObject.parseArray(
+                        scene.run("bob", "job list team --json").out().getBytes(UTF_8)))
+                .extracting(job -> job.string("state").orElseThrow())
+                .containsExactly("done", "failed");
+        serve.toHandle().destroy();
+        assertThat(exitCode(serve)).isZero();
     }
 
     @Test
