@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "demo",
         description = {
-            "Show an encrypted room on a temporary node: what members read and what the bus sees, the removal of a"
-                    + " member, and how a client detects a malicious node.",
+            "Show an encrypted room on a temporary node: what members read and what the bus sees, a streamed call, a"
+                    + " job that outlives its worker, the removal of a member, and how a client detects a malicious node.",
             "",
             "The node listens on free ports of 127.0.0.1 and keeps its files in a temporary directory; both are"
                     + " removed at the end, also after Ctrl-C. The demo checks each step: exit code 0 means that"

@@ -7,12 +7,12 @@ import io.unibus.client.Identity;
 import io.unibus.client.RefusedFrame;
 import io.unibus.client.RoomInvitation;
 import io.unibus.client.RoomMessage;
+import io.unibus.client.StateDirectory;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import java.net.URI;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,25 +30,27 @@ import java.util.concurrent.TimeoutException;
 final class DemoPeer implements AutoCloseable {
     private final String name;
     private final Identity identity;
+    private final Path seedFile;
     private final Path stateDirectory;
     private final BlockingQueue<RoomMessage> read = new LinkedBlockingQueue<>();
     private final CompletableFuture<BusRoom> joined = new CompletableFuture<>();
     private final CompletableFuture<RoomId> left = new CompletableFuture<>();
     private Optional<UnibusClient> client = Optional.empty();
 
-    private DemoPeer(String name, Identity identity, Path stateDirectory) {
+    private DemoPeer(String name, Identity identity, Path seedFile, Path stateDirectory) {
         this.name = name;
         this.identity = identity;
+        this.seedFile = seedFile;
         this.stateDirectory = stateDirectory;
     }
 
     /**
      * Creates a peer with a new identity.
      *
-     * @param stateDirectory where its client keeps what it has verified
+     * @param seedFile the file to create; beside it, its client keeps what it has verified
      */
-    static DemoPeer of(String name, Path stateDirectory) {
-        return new DemoPeer(name, Identity.generate(new SecureRandom()), stateDirectory);
+    static DemoPeer of(String name, Path seedFile) {
+        return new DemoPeer(name, Identity.create(seedFile), seedFile, StateDirectory.pathBeside(seedFile));
     }
 
     /** Returns the handle in the allowlist. */
@@ -62,6 +64,10 @@ final class DemoPeer implements AutoCloseable {
 
     Identity identity() {
         return identity;
+    }
+
+    Path seedFile() {
+        return seedFile;
     }
 
     Endpoint endpoint() {
@@ -86,8 +92,10 @@ final class DemoPeer implements AutoCloseable {
                 .connect();
         client = Optional.of(connected);
         connected.onRoom(room -> {
-            room.subscribe(read::add);
-            joined.complete(room);
+            if (!joined.isDone()) { // a later room has jobs, whose records are no talk
+                room.subscribe(read::add);
+                joined.complete(room);
+            }
         });
         connected.acceptInvitationsFrom(inviters);
         return connected;

@@ -110,9 +110,9 @@ public final class DemoScript {
 
     private void play() throws IOException, InterruptedException {
         ScratchDirectory scratch = closeLater(ScratchDirectory.create("unibus-demo-"));
-        DemoPeer alice = DemoPeer.of("Alice", scratch.resolve("alice.state"));
-        DemoPeer bob = DemoPeer.of("Bob", scratch.resolve("bob.state"));
-        DemoPeer carol = DemoPeer.of("Carol", scratch.resolve("carol.state"));
+        DemoPeer alice = DemoPeer.of("Alice", scratch.resolve("alice.seed"));
+        DemoPeer bob = DemoPeer.of("Bob", scratch.resolve("bob.seed"));
+        DemoPeer carol = DemoPeer.of("Carol", scratch.resolve("carol.seed"));
         Endpoint mallory = Identity.generate(new SecureRandom()).endpoint();
         GhostProxy evil = closeLater(GhostProxy.open(mallory));
 
@@ -121,6 +121,7 @@ public final class DemoScript {
         BusTap tap = closeLater(
                 BusTap.connect(node.bus(), bob.identity(), room.subject().value()));
         talk(room, tap, alice, bob, carol);
+        new WorkStep(screen, alice, bob, carol).run(node.http(), room);
         remove(room, tap, alice, bob, carol);
         lie(node, evil, mallory, alice, room, tap);
     }

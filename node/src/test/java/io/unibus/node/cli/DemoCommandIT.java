@@ -74,7 +74,8 @@ final class DemoCommandIT {
                         List.of("Bob", "Yes! On Friday.", "Yes! On Friday.", "(nothing)"));
         assertThat(rows(shown)).extracting(row -> row.group(5)).doesNotHaveDuplicates();
         assertThat(shown.replaceAll("\\s+", " "))
-                .contains(endpointOf("Mallory", shown) + " is a member, although no owner has added it.");
+                .contains(endpointOf("Mallory", shown) + " is a member, although no owner has added it.")
+                .contains("[Pumpkin,] [with] [ginger.]", "from attempt 2: \"The soup is ready.\"");
         assertThat(shown).endsWith("All checks passed. The node is stopped, and its files are removed.\n");
         assertThat(shown.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(WIDTH));
         assertThat(shown).matches("[\\n -~]*");
