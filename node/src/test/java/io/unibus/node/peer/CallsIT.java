@@ -13,6 +13,7 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.IncomingCall;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.PresenceEvent;
@@ -126,13 +127,17 @@ final class CallsIT {
     private static CallHandler blocking(BlockingQueue<String> ends) {
         return call -> {
             call.send("begun");
-            try {
-                new CountDownLatch(1).await();
-            } catch (InterruptedException e) {
-                ends.add(catchThrowableOfType(CallException.class, () -> call.send("late"))
-                        .code());
-            }
+            awaitEnd(call, ends);
         };
+    }
+
+    private static void awaitEnd(IncomingCall call, BlockingQueue<String> ends) {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            ends.add(catchThrowableOfType(CallException.class, () -> call.send("late"))
+                    .code());
+        }
     }
 
     @Test
@@ -266,6 +271,18 @@ final class CallsIT {
     }
 
     @Test
+    void callWithoutABodyGoesOnFromABusyWorker() {
+        worker.serve(ServiceOffer.named("wait").concurrency(1), blocking(new LinkedBlockingQueue<>()));
+        try (OutgoingCall occupying = worker.stream("wait", "")) {
+            assertThat(occupying.next()).isPresent();
+            connect(bob).room(caller.id()).serve("wait", call -> call.reply("free"));
+            for (int i = 0; i < 30; i++) {
+                assertThat(caller.request(CallRequest.to("wait")).text()).isEqualTo("free");
+            }
+        }
+    }
+
+    @Test
     void clientCallsItselfAndCancelsByTheFuture() throws Exception {
         BlockingQueue<String> ends = new LinkedBlockingQueue<>();
         CountDownLatch begun = new CountDownLatch(1);
@@ -275,7 +292,7 @@ final class CallsIT {
                 call -> call.reply(caller.request("double", call.text()).text()));
         caller.serve("wait", call -> {
             begun.countDown();
-            blocking(ends).handle(call);
+            awaitEnd(call, ends);
         });
 
         assertThat(caller.requestAsync("outer", "ab").get().text()).isEqualTo("abab");

@@ -52,8 +52,8 @@ final class WorkerSide extends CallSide {
 
     @Override
     void receive(CallMessage message, long now) {
-        // Parts after the end are not acknowledged, so that a caller keeps them for the next worker.
-        if (!out.hasEnded() || !(message instanceof CallMessage.Part)) {
+        // No body is acknowledged after the end, not even an empty one, so that a caller keeps it for the next worker.
+        if (!out.hasEnded() || !(message instanceof CallMessage.Part || message instanceof CallMessage.End)) {
             super.receive(message, now);
         }
     }
