@@ -37,13 +37,16 @@ final class CallChannel {
         void ready(CallChannel channel);
 
         /** Takes or refuses a call that has just been attached. */
-        void opened(WorkerSide call);
+        void opened(CallChannel channel, WorkerSide call);
     }
 
     final InstanceAddress self;
     final KnownInstance other;
     final String otherInbox;
     final DirectCipher cipher;
+
+    /** The number of channels that the other's endpoint had when this one began, this one included. */
+    int rank;
 
     /** The beginning of this channel's reply subjects. Its random end is seen only by the node and the other instance. */
     private final String bouncePrefix;
@@ -170,7 +173,7 @@ final class CallChannel {
             WorkerSide call = new WorkerSide(clock, open, other.info());
             attach(id, call, now);
             call.ackSoon(now);
-            owner.opened(call);
+            owner.opened(this, call);
         } else if (id.isOfSender() || decided.contains(id.number())) {
             CallMessage cancel = new CallMessage.Cancel(id, CallException.UNKNOWN_CALL);
             if (!cancel.equals(lastMessages.peekLast())) {

@@ -219,6 +219,8 @@ final class CallReceiver {
             if (header.head().number() > state.head().number()) {
                 fetchSoon();
             }
+            // A removal may have come meanwhile, and would not have ended the calls that this frame opens.
+            AnnouncementCipher.requireMember(sender, parts.latest().get());
             if (!isClosed) {
                 channel.receive(messages);
             }
@@ -227,8 +229,9 @@ final class CallReceiver {
 
     private void receiveAnnouncement(SealedFrame frame) throws FrameRefusedException {
         try {
-            for (Announcement announcement : parts.announcements().open(frame)) {
-                receive(announcement, frame.header());
+            Optional<Announcement> announcement = parts.announcements().open(frame);
+            if (announcement.isPresent()) {
+                receive(announcement.get(), frame.header());
             }
         } catch (FrameRefusedException e) {
             if (e.reason() != FrameRefusal.HEAD_UNKNOWN) {

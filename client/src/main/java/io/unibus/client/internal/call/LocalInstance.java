@@ -70,7 +70,7 @@ final class LocalInstance implements AutoCloseable {
             channel = new CallChannel(
                     clock, owner, address(), other, cipher, HexFormat.of().formatHex(secret), calls);
             channels.put(other.address().id(), channel);
-            channelCounts.merge(other.address().endpoint(), 1, Integer::sum);
+            channel.rank = channelCounts.merge(other.address().endpoint(), 1, Integer::sum);
         }
         return channel;
     }

@@ -41,7 +41,7 @@ import java.util.function.Supplier;
  * nothing. Thread-safe; closed by its room.
  */
 public final class RoomCalls {
-    /** The number of instances of one endpoint with a channel, beyond which its calls are {@code busy}. */
+    /** The number of instances of one endpoint with a channel, beyond which the calls of further ones are {@code busy}. */
     static final int MOST_CALLING_INSTANCES = InstanceRoster.MOST_KNOWN / 2;
 
     private static final Duration LINK_LIMIT = Duration.ofSeconds(5);
@@ -145,8 +145,9 @@ public final class RoomCalls {
         }
 
         @Override
-        public void opened(WorkerSide call) {
-            services.admit(call, instances.current().channelsOf(call.caller().endpoint()) > MOST_CALLING_INSTANCES);
+        public void opened(CallChannel channel, WorkerSide call) {
+            int count = instances.current().channelsOf(call.caller().endpoint());
+            services.admit(call, Math.min(channel.rank, count) > MOST_CALLING_INSTANCES);
         }
     }
 

@@ -10,6 +10,7 @@ import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.message.Announcement;
 import io.unibus.protocol.message.CallMessage;
+import io.unibus.protocol.message.CallMessageCodec;
 import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.HashMap;
@@ -95,7 +96,7 @@ final class ServiceTable {
     /**
      * Starts the handler of a call, or refuses it. Call it with the monitor.
      *
-     * @param isCrowded whether the caller's endpoint has too many instances
+     * @param isCrowded whether the caller is one of too many instances of its endpoint
      */
     void admit(WorkerSide call, boolean isCrowded) {
         String name = call.opening().service();
@@ -166,7 +167,7 @@ final class ServiceTable {
 
     private void finish(WorkerSide call, String code, String text) {
         Endpoint caller = call.caller().endpoint();
-        long held = CALL_OVERHEAD + call.out.heldBytes();
+        long held = CALL_OVERHEAD + CallMessageCodec.lengthBound(call.opening()) + call.out.heldBytes();
         heldBytes.merge(caller, held, Long::sum);
         call.finish(code, text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH)), () -> {
             heldBytes.computeIfPresent(caller, (same, sum) -> sum == held ? null : sum - held);

@@ -69,11 +69,12 @@ public final class AnnouncementCipher implements AutoCloseable {
     }
 
     /**
-     * Returns the announcements of a frame that a member has sealed within five minutes, in this epoch or the one before.
+     * Returns the announcement of a frame that a member has sealed within five minutes, in this epoch or the one before. Only
+     * the first counts, or one signature could make each instance compute a thousand.
      *
      * @throws FrameRefusedException as {@link FrameRefusal#HEAD_UNKNOWN} when it may be accepted with newer links
      */
-    public List<Announcement> open(SealedFrame frame) throws FrameRefusedException {
+    public Optional<Announcement> open(SealedFrame frame) throws FrameRefusedException {
         FrameHeader header = frame.header();
         ChainState state = epochs.sealingState();
         FrameRules.requireTime(header, runtime.instant());
@@ -89,7 +90,7 @@ public final class AnnouncementCipher implements AutoCloseable {
             requireNoFork(header.sender(), header.head(), state);
             return messages.stream()
                     .flatMap(message -> AnnouncementCodec.decode(message).stream())
-                    .toList();
+                    .findFirst();
         } catch (MalformedException e) {
             throw FrameRefusedException.malformed(e.getMessage());
         }

@@ -25,6 +25,9 @@ public final class PresenceAnnouncer {
 
     private static final double JITTER = 0.2;
 
+    /** The number of waiting announcements from which on questions are dropped. */
+    private static final int MOST_DUE = 4_096;
+
     /** An announcement that is to be sealed and published. */
     public record Outgoing(String subject, Announcement announcement) {}
 
@@ -149,6 +152,9 @@ public final class PresenceAnnouncer {
      * @param named the instance of this client that it names, if any
      */
     public void answer(Endpoint asker, Announcement.Who who, Optional<InstanceAddress> named) {
+        if (due.size() >= MOST_DUE) {
+            return;
+        }
         String inbox = BusSubjects.inbox(asker, current.room(), who.asker().toString());
         boolean offers = who.service()
                 .map(name -> services.stream().anyMatch(one -> one.name().equals(name)))
