@@ -39,6 +39,9 @@ final class EvilBus implements AutoCloseable {
     /** The connections on which a subject was heard last. */
     private final Map<String, OutputStream> listeners = new ConcurrentHashMap<>();
 
+    /** The id of the latest subscription to each subject. */
+    private final Map<String, String> subscriptions = new ConcurrentHashMap<>();
+
     private final Consumer<byte[]> record;
 
     private EvilBus(ServerSocket listener, URI honest, Consumer<byte[]> record) {
@@ -66,6 +69,23 @@ final class EvilBus implements AutoCloseable {
     /** Has each message from a client replaced by others. */
     void fromClients(Function<BusPacket, List<BusPacket>> lie) {
         fromClients = lie;
+    }
+
+    /** Has each message to a client replaced by others. */
+    void toClients(Function<BusPacket, List<BusPacket>> lie) {
+        toClients = lie;
+    }
+
+    /** Returns what a server tells a client if nobody has listened to its last request. */
+    BusPacket noResponders() {
+        String reply = published.stream()
+                .map(packet -> packet.line().split(" ", -1))
+                .filter(words -> words[0].equals("PUB") && words.length == 4)
+                .reduce((earlier, later) -> later)
+                .orElseThrow()[2];
+        String id = subscriptions.get(reply.substring(0, reply.lastIndexOf('.')) + ".*");
+        byte[] status = "NATS/1.0 503\r\n\r\n".getBytes(ISO_8859_1);
+        return new BusPacket("HMSG " + reply + " " + id + " " + status.length + " " + status.length, status);
     }
 
     /** Has the next message on a subject replaced by others, and lets all further ones pass. */
@@ -145,6 +165,8 @@ final class EvilBus implements AutoCloseable {
                 record.accept(line.getBytes(ISO_8859_1));
                 if (line.startsWith("CONNECT ")) {
                     logins.add(line);
+                } else if (line.startsWith("SUB ")) {
+                    subscriptions.put(line.split(" ", -1)[1], line.substring(line.lastIndexOf(' ') + 1));
                 }
                 write(to.getOutputStream(), line.startsWith("INFO ") ? greeting.apply(line) : line);
             }

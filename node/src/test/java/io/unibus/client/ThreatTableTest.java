@@ -25,8 +25,10 @@ final class ThreatTableTest {
         String document = Files.readString(DOCUMENT);
         Set<String> rows = new TreeSet<>(rows(document, "| the node … |"));
         rows.addAll(rows(document, "| attack |"));
+        rows.addAll(rows(document, "| attack on calls |"));
 
-        Set<String> tested = Stream.of(EvilNodeIT.class, EvilBusIT.class, EvilHistoryIT.class, EvilPeerIT.class)
+        Set<String> tested = Stream.of(
+                        EvilNodeIT.class, EvilBusIT.class, EvilHistoryIT.class, EvilPeerIT.class, EvilCallsIT.class)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
                 .map(test -> test.getAnnotation(Threat.class))
                 .filter(Objects::nonNull)
