@@ -79,6 +79,14 @@ final class NodeJsInteropIT {
     }
 
     @Test
+    void nodeJsReadsAnnouncementsAndDirectFrames() throws IOException, InterruptedException {
+        String printed = NodeJsProgram.run(
+                "calls/vectors.mjs", "read", PROTOCOL_VECTORS.resolve(Path.of("frame", "call-vectors.json")));
+
+        assertThat(printed.strip()).matches("([1-9]\\d* [a-z ]+, ){4}[1-9]\\d+ flipped bits refused");
+    }
+
+    @Test
     void thisCodeReadsWhatNodeJsWrites() throws IOException, InterruptedException, FrameRefusedException {
         Path scenario = directory.resolve("scenario.json");
         Path result = directory.resolve("result.json");

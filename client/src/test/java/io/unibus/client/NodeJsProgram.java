@@ -42,16 +42,21 @@ public final class NodeJsProgram {
     /** Installs the packages, once for each package-lock.json, or skips the test. */
     public static void install() throws IOException, InterruptedException {
         requireNodeJs();
-        Files.createDirectories(DIRECTORY);
-        try (DirectoryStream<Path> sources = Files.newDirectoryStream(SOURCES, "*.{mjs,json}")) {
-            for (Path source : sources) {
-                Files.copy(source, DIRECTORY.resolve(source.getFileName()), StandardCopyOption.REPLACE_EXISTING);
-            }
-        }
+        copy(SOURCES, DIRECTORY);
+        copy(SOURCES.resolve("calls"), DIRECTORY.resolve("calls"));
         Path lock = DIRECTORY.resolve("package-lock.json");
         if (!Files.exists(INSTALLED) || Files.mismatch(lock, INSTALLED) >= 0) {
             installPackages();
             Files.copy(lock, INSTALLED, StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        Files.createDirectories(to);
+        try (DirectoryStream<Path> sources = Files.newDirectoryStream(from, "*.{mjs,json}")) {
+            for (Path source : sources) {
+                Files.copy(source, to.resolve(source.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
         }
     }
 
