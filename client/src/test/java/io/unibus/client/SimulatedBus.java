@@ -6,6 +6,7 @@ import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.frame.DirectHeader;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
 /** A server of the bus in simulated time, with the links to it. Each direction of a link keeps its order. */
 final class SimulatedBus {
     private static final Duration FLUSH_LIMIT = Duration.ofSeconds(5);
+    private static final Duration LATEST_REPEAT = Duration.ofSeconds(3);
 
     /** Sees what a client hands to its link. */
     interface Observer {
@@ -31,6 +33,7 @@ final class SimulatedBus {
     private final SimulatedTime time;
     private final Collection<SimulatedRoom> rooms;
     private final List<Link> links = new ArrayList<>();
+    private long directFrames;
 
     /** @param rooms a view of the node's rooms */
     SimulatedBus(SimulatedTime time, Collection<SimulatedRoom> rooms) {
@@ -60,6 +63,11 @@ final class SimulatedBus {
         List.copyOf(links).forEach(link -> link.cut(true));
     }
 
+    /** Returns the number of frames of calls that have reached the server so far. */
+    long directFrames() {
+        return directFrames;
+    }
+
     void hint(Endpoint peer) {
         BusMessage hint = new BusMessage(BusSubjects.hints(peer), "", 0, Optional.empty(), new byte[0]);
         links.forEach(link -> link.deliver(hint, link.network.hintLoss));
@@ -76,6 +84,12 @@ final class SimulatedBus {
 
     private Stream<Link> listeners(SimulatedRoom room) {
         return links.stream().filter(link -> room.granted().contains(link.peer));
+    }
+
+    private Optional<SimulatedRoom> roomAnnouncedOn(String subject) {
+        return rooms.stream()
+                .filter(room -> BusSubjects.announcements(room.id()).equals(subject))
+                .findFirst();
     }
 
     /** One direction of a link. */
@@ -161,14 +175,27 @@ final class SimulatedBus {
             }
         }
 
+        /** Delivers an announcement or a direct frame, whose repetition may also come after later ones. */
+        private void deliverLive(BusMessage message) {
+            deliver(message, network.deliveryLoss);
+            if (time.chance(network.repetition)) {
+                time.after(time.upTo(LATEST_REPEAT), () -> deliver(message, network.deliveryLoss));
+            }
+        }
+
+        private boolean maySubscribe(String subject) {
+            return subject.equals(BusSubjects.hints(peer))
+                    || subject.startsWith(BusSubjects.inbox(peer) + ".")
+                    || rooms.stream()
+                            .filter(room -> room.granted().contains(peer) && named.contains(room.id()))
+                            .anyMatch(room -> room.heard().equals(subject)
+                                    || BusSubjects.announcements(room.id()).equals(subject));
+        }
+
         @Override
         public void subscribe(String subject) {
             toServer(() -> {
-                if (subject.equals(BusSubjects.hints(peer))
-                        || rooms.stream()
-                                .anyMatch(room -> room.granted().contains(peer)
-                                        && named.contains(room.id())
-                                        && room.heard().equals(subject))) {
+                if (maySubscribe(subject)) {
                     subscriptions.add(subject);
                 } else {
                     toClient(() -> events.denied(subject));
@@ -192,6 +219,9 @@ final class SimulatedBus {
 
         @Override
         public boolean publish(String subject, String id, byte[] bytes) {
+            if (subject.startsWith("_INBOX.") || roomAnnouncedOn(subject).isPresent()) {
+                return request(subject, "", bytes);
+            }
             SimulatedRoom room = rooms.stream()
                     .filter(one -> one.published().equals(subject))
                     .findFirst()
@@ -206,7 +236,27 @@ final class SimulatedBus {
 
         @Override
         public boolean request(String subject, String replyTo, byte[] bytes) {
-            return publish(subject, "", bytes);
+            toServer(() -> routeLive(subject, replyTo, bytes));
+            return isOpen;
+        }
+
+        /** @param replyTo empty for none */
+        private void routeLive(String subject, String replyTo, byte[] bytes) {
+            Optional<SimulatedRoom> room = roomAnnouncedOn(subject);
+            if (room.isPresent() && !room.get().granted().contains(peer)) {
+                toClient(() -> events.denied(subject));
+                return;
+            }
+            directFrames += DirectHeader.isClaimedBy(bytes) ? 1 : 0;
+            List<Link> receivers = room.map(SimulatedBus.this::listeners)
+                    .orElseGet(links::stream)
+                    .filter(link -> !link.equals(this) && link.subscriptions.contains(subject))
+                    .toList();
+            receivers.forEach(link -> link.deliverLive(new BusMessage(subject, "", 0, Optional.empty(), bytes)));
+            if (receivers.isEmpty() && !replyTo.isEmpty()) {
+                String replies = replyTo.substring(0, replyTo.lastIndexOf('.')) + ".*";
+                deliver(new BusMessage(replies, replyTo, 0, Optional.empty(), new byte[0]), network.deliveryLoss);
+            }
         }
 
         private void route(SimulatedRoom room, String id, byte[] bytes) {
