@@ -17,6 +17,8 @@ final class SimulatedProcess implements ClientRuntime {
     private final Runnable onFatal;
     private Duration clockError = Duration.ZERO;
     private long busyUntil;
+    private long pausedAt;
+    private long pausedNanos;
     private boolean isPaused;
     private boolean hasEnded;
 
@@ -27,13 +29,20 @@ final class SimulatedProcess implements ClientRuntime {
     }
 
     void pause() {
+        pausedAt = isPaused ? pausedAt : time.nanos();
         isPaused = true;
     }
 
     void resume() {
+        pausedNanos += isPaused ? time.nanos() - pausedAt : 0;
         isPaused = false;
         held.forEach(task -> schedule(Duration.ZERO, task));
         held.clear();
+    }
+
+    /** Returns the time of a monotonic clock that stands still during pauses. Call it while the process runs. */
+    long runningNanos() {
+        return time.nanos() - pausedNanos;
     }
 
     boolean isRunning() {
@@ -77,7 +86,9 @@ final class SimulatedProcess implements ClientRuntime {
     public Executor executor(Work work) {
         return task -> {
             long busy = work == Work.HANDLERS ? Math.max(0, busyUntil - time.nanos()) : 0;
-            schedule(time.upTo(LONGEST_WAIT_FOR_THREAD).plusNanos(busy), task);
+            schedule(
+                    time.upTo(LONGEST_WAIT_FOR_THREAD).plusNanos(busy),
+                    work == Work.CALLS ? () -> time.runApart(task, this::isRunning) : task);
         };
     }
 

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
@@ -24,6 +25,7 @@ final class SimulatedTime {
             new PriorityQueue<>(Comparator.comparingLong(Event::time).thenComparingLong(Event::number));
     private final List<String> trace = new ArrayList<>();
     private final Random random;
+    private Optional<SimulatedThreads> threads = Optional.empty();
     private long now;
     private long scheduled;
     private int depth;
@@ -31,6 +33,21 @@ final class SimulatedTime {
     SimulatedTime(long seed) {
         // The first numbers of neighbouring seeds would be alike.
         this.random = new Random(new SplittableRandom(seed).nextLong());
+    }
+
+    /** Has {@link #runApart} use threads from now on, and returns them for the caller to close. */
+    SimulatedThreads useThreads() {
+        threads = Optional.of(new SimulatedThreads(this));
+        return threads.get();
+    }
+
+    /**
+     * Runs a task now. With {@link #useThreads} its waits are its own: otherwise none ends before those that began during it.
+     *
+     * @param mayGoOn whether the task's process runs
+     */
+    void runApart(Runnable task, BooleanSupplier mayGoOn) {
+        threads.ifPresentOrElse(own -> own.run(task, mayGoOn), task);
     }
 
     long nanos() {
@@ -72,7 +89,12 @@ final class SimulatedTime {
 
     /** Runs events until a condition holds, and returns false when the limit has passed first. */
     boolean passUntil(BooleanSupplier condition, Duration limit) {
+        Optional<SimulatedThreads.Strand> apart = SimulatedThreads.current();
+        if (apart.isPresent()) {
+            return apart.get().await(condition, limit);
+        }
         long end = now + limit.toNanos();
+        threads.ifPresent(SimulatedThreads::resumeDue);
         while (!condition.getAsBoolean()) {
             if (events.isEmpty() || events.element().time() > end) {
                 now = Math.max(now, end);
@@ -83,6 +105,7 @@ final class SimulatedTime {
             depth++;
             next.action().run();
             depth--;
+            threads.ifPresent(SimulatedThreads::resumeDue);
         }
         return true;
     }
