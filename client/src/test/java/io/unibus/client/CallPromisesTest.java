@@ -1,0 +1,210 @@
+package io.unibus.client;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.call.CallHandler;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.call.PresenceEvent;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests single promises of calls and presence with real clients in simulated time. Alice calls. */
+final class CallPromisesTest {
+    private static final CallRequest WORK = CallRequest.to("work").timeout(Duration.ofMinutes(10));
+
+    private final SimulatedWorld world = new SimulatedWorld(1);
+    private final SimulatedTime time = world.time;
+    private final SimulatedThreads threads = time.useThreads();
+    private final SimulatedRoom room = world.addRoom(new RoomPolicy(true));
+    private final SimulatedPeer alice = world.alice;
+    private final SimulatedPeer bob = world.bob;
+    private final SimulatedPeer carol = world.carol;
+    private final List<String> runs = new ArrayList<>();
+
+    @BeforeEach
+    void start() {
+        world.start(world.peers);
+    }
+
+    @AfterEach
+    void close() {
+        List<String> faults =
+                world.peers.stream().flatMap(peer -> peer.faults.stream()).toList();
+        threads.close();
+        assertThat(faults).isEmpty();
+    }
+
+    private void serve(SimulatedPeer worker, CallHandler handler) {
+        var unused = worker.in(room).serve("work", handler);
+    }
+
+    /** Has a worker answer with its name after some time. */
+    private void serve(SimulatedPeer worker, Duration work) {
+        serve(worker, call -> {
+            runs.add(worker.name);
+            time.pass(work);
+            call.reply(worker.name + call.text());
+        });
+    }
+
+    private CompletableFuture<CallReply> begin(CallRequest request) {
+        int before = runs.size();
+        CompletableFuture<CallReply> reply = alice.in(room).requestAsync(request);
+        assertThat(time.passUntil(() -> runs.size() > before, ofSeconds(2))).isTrue();
+        return reply;
+    }
+
+    /** Waits for the end of a call, and returns the text of its reply or the code of its error. */
+    private String outcome(CompletableFuture<CallReply> call) {
+        assertThat(time.passUntil(call::isDone, Duration.ofMinutes(11))).isTrue();
+        return call.handle((reply, error) -> error == null ? reply.text() : ((CallException) error).code())
+                .join();
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(time.nanos() - nanos);
+    }
+
+    private List<PresenceEvent> eventsAbout(SimulatedPeer peer) {
+        List<PresenceEvent> events = new ArrayList<>();
+        var unused = alice.in(room).onPresence(event -> {
+            if (event.instance().endpoint().equals(peer.endpoint())) {
+                events.add(event);
+            }
+        });
+        assertThat(time.passUntil(() -> !events.isEmpty(), ofSeconds(1))).isTrue();
+        return events;
+    }
+
+    @Test
+    void callToADeadWorkerIsLostAfterThirtySecondsAndNotRepeated() {
+        serve(bob, ofSeconds(100));
+        CompletableFuture<CallReply> call = begin(WORK);
+        serve(carol, ofSeconds(1));
+        time.pass(ofMillis(100));
+        bob.kill();
+        long killedAt = time.nanos();
+
+        assertThat(outcome(call)).isEqualTo(CallException.PEER_LOST);
+        assertThat(since(killedAt)).isBetween(ofMillis(29_800), ofSeconds(30));
+        assertThat(runs).containsExactly("bob");
+    }
+
+    @Test
+    void handlerOfADeadCallerIsInterruptedAfterThirtySeconds() {
+        serve(bob, ofSeconds(100));
+        var unused = begin(WORK);
+        alice.kill();
+
+        time.pass(ofSeconds(29));
+        assertThat(threads.blocked()).isOne();
+        time.pass(ofSeconds(2));
+        assertThat(threads.blocked()).isZero();
+    }
+
+    @Test
+    void silentHandlerOutlastsThirtySeconds() {
+        serve(bob, ofSeconds(100));
+
+        assertThat(outcome(begin(WORK))).isEqualTo("bob");
+    }
+
+    @Test
+    void idempotentCallMovesOnWithItsBody() {
+        serve(bob, ofSeconds(100));
+        CompletableFuture<CallReply> call = begin(WORK.text("?").idempotent());
+        serve(carol, ofSeconds(1));
+        time.pass(ofMillis(100));
+        bob.kill();
+
+        assertThat(outcome(call)).isEqualTo("carol?");
+        assertThat(runs).containsExactly("bob", "carol");
+    }
+
+    @Test
+    void callThatADeadWorkerNeverGotMovesOnAtOnce() {
+        serve(bob, ofMillis(1));
+        assertThat(outcome(begin(WORK))).isEqualTo("bob");
+        bob.kill();
+        CompletableFuture<CallReply> call = alice.in(room).requestAsync(WORK);
+        time.pass(ofMillis(100));
+        serve(carol, ofMillis(1));
+        long servedAt = time.nanos();
+
+        assertThat(outcome(call)).isEqualTo("carol");
+        assertThat(since(servedAt)).isLessThan(ofMillis(100));
+    }
+
+    @Test
+    void presenceEndsAfterThreeIntervals() {
+        serve(bob, ofSeconds(1));
+        List<PresenceEvent> events = eventsAbout(bob);
+        time.pass(ofMillis(100));
+        bob.kill();
+
+        time.pass(ofSeconds(44));
+        assertThat(events).extracting(PresenceEvent::kind).containsExactly(PresenceEvent.Kind.CAME);
+        time.pass(ofSeconds(1));
+        assertThat(events)
+                .extracting(PresenceEvent::kind)
+                .containsExactly(PresenceEvent.Kind.CAME, PresenceEvent.Kind.WENT);
+    }
+
+    @Test
+    void newInstanceBeginsAfterADayWhileTheOldOneFinishesItsCall() {
+        serve(bob, ofSeconds(100));
+        world.peers.forEach(peer -> peer.process().pause());
+        time.pass(Duration.ofDays(1).minusSeconds(20));
+        world.peers.forEach(peer -> peer.process().resume());
+        List<PresenceEvent> events = eventsAbout(bob);
+        InstanceInfo old = events.get(0).instance();
+        CompletableFuture<CallReply> before = begin(WORK);
+
+        time.pass(ofSeconds(30));
+        CompletableFuture<CallReply> after = begin(WORK);
+
+        assertThat(List.of(outcome(before), outcome(after))).containsOnly("bob");
+        assertThat(before.join().worker().id()).isEqualTo(old.id());
+        assertThat(after.join().worker().id()).isNotEqualTo(old.id());
+        assertThat(events)
+                .containsExactly(
+                        new PresenceEvent(PresenceEvent.Kind.CAME, old),
+                        new PresenceEvent(PresenceEvent.Kind.CAME, after.join().worker()),
+                        new PresenceEvent(PresenceEvent.Kind.WENT, old));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1024", "65536, 16"})
+    void pausedReaderStopsItsSenderAtTheWindow(int partBytes, int window) {
+        AtomicInteger sent = new AtomicInteger();
+        serve(bob, call -> {
+            while (sent.get() < 3 * window) {
+                call.send(MessageType.BYTES, new byte[partBytes]);
+                sent.incrementAndGet();
+            }
+        });
+        OutgoingCall call = alice.in(room).stream("work", "");
+
+        time.pass(Duration.ofMinutes(1));
+        assertThat(sent).hasValue(window);
+        assertThat(call.next()).isPresent();
+        time.pass(ofSeconds(1));
+        assertThat(sent).hasValue(window + 1);
+        assertThat(call.bytes()).hasSize((3 * window - 1) * partBytes);
+    }
+}
