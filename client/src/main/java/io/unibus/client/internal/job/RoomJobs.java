@@ -244,9 +244,15 @@ public final class RoomJobs implements JobQueue {
 
     @Override
     public Optional<JobHandle> find(String id) {
-        history.awaitEnd(JobResults.PATIENCE);
+        if (!isCurrent() || findRead(id).isEmpty()) {
+            history.awaitEnd(JobResults.PATIENCE);
+        }
+        return findRead(id).map(results::handleOf);
+    }
+
+    private Optional<JobEntry> findRead(String id) {
         synchronized (ledger) {
-            return ledger.find(id).map(results::handleOf);
+            return ledger.find(id);
         }
     }
 
