@@ -26,6 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,7 @@ final class ClientExamplesIT {
     }
 
     @Test
+    @Tag("long")
     void anOrchestratorThatIsKilledGoesOnWithItsJobs() throws Exception {
         Endpoint alice = new Endpoint(user("alice"));
         var unused = user("bob");
