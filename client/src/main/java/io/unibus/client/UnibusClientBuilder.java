@@ -45,6 +45,7 @@ public final class UnibusClientBuilder {
     private ClientListener listener = ClientListener.LOGGING;
     private long outboxBytes = DEFAULT_OUTBOX_BYTES;
     private OverflowPolicy overflow = OverflowPolicy.BLOCK;
+    private SecureRandom random = new SecureRandom();
 
     UnibusClientBuilder(URI url) {
         this.url = url;
@@ -192,6 +193,12 @@ public final class UnibusClientBuilder {
                 + " this node, and ask its operator");
     }
 
+    /** Sets the source of sessions, instance keys and tickets, so that a simulation repeats its events. */
+    UnibusClientBuilder random(SecureRandom source) {
+        random = source;
+        return this;
+    }
+
     /** Connects through a control plane, a bus, a state and a clock that the caller provides, as a simulation does. */
     UnibusClient connect(
             Identity known,
@@ -201,7 +208,7 @@ public final class UnibusClientBuilder {
             ClientRuntime runtime) {
         Rooms rooms = new Rooms(control, known, state.pins());
         ClientEngine engine = new ClientEngine(new ClientEngine.Setup(
-                new EncryptedRoomCodec.FrameSigner(known.endpoint(), known::sign, new SecureRandom()),
+                new EncryptedRoomCodec.FrameSigner(known.endpoint(), known::sign, random),
                 rooms.changes(),
                 rekeys ? Optional.of(rooms.changes()) : Optional.empty(),
                 rooms.chains(),

@@ -150,7 +150,9 @@ final class SimulatedPeer {
         note("starts");
         runs++;
         process = newProcess();
-        UnibusClientBuilder builder = UnibusClient.builder(SimulatedNode.URL).listener(new Recorder());
+        UnibusClientBuilder builder = UnibusClient.builder(SimulatedNode.URL)
+                .listener(new Recorder())
+                .random(new SeededRandom(((long) name.hashCode() << Integer.SIZE) + runs));
         UnibusClient started = (rekeysManually ? builder.manualRekeys() : builder)
                 .connect(
                         identity,

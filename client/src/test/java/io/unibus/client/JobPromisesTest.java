@@ -1,0 +1,187 @@
+package io.unibus.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
+import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests single faults of jobs in simulated time. Alice submits. */
+final class JobPromisesTest {
+    private static final Duration MOMENT = Duration.ofSeconds(3);
+    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final JobRequest JOB = JobRequest.to("work");
+
+    private final SimulatedWorld world = new SimulatedWorld(1);
+    private final SimulatedThreads threads = world.time.useThreads();
+    private final SimulatedRoom room = world.addRoom(SimulatedWorld.withHistory(true));
+    private final SimulatedPeer alice = world.alice;
+    private final SimulatedPeer bob = world.bob;
+    private final SimulatedPeer carol = world.carol;
+    private final List<String> runs = new ArrayList<>();
+
+    @BeforeEach
+    void start() {
+        world.start(world.peers);
+    }
+
+    @AfterEach
+    void close() {
+        assertThat(world.peers).flatMap(peer -> peer.faults).isEmpty();
+        threads.close();
+    }
+
+    private JobQueue jobs(SimulatedPeer peer) {
+        return peer.in(room).jobs();
+    }
+
+    private void work(SimulatedPeer peer, Duration length) {
+        work(peer, ServiceOffer.named("work"), length);
+    }
+
+    private void work(SimulatedPeer peer, ServiceOffer offer, Duration length) {
+        SimulatedProcess process = peer.process();
+        jobs(peer).work(offer, job -> {
+            runs.add(peer.name + " " + job.attempt());
+            try {
+                boolean unused = process.await(() -> false, length);
+            } catch (ClientClosedException e) {
+                runs.add(peer.name + " interrupted " + job.isCancelled());
+                throw e;
+            }
+            job.reply(job.type(), job.bytes());
+        });
+        world.time.pass(MOMENT);
+    }
+
+    private static void assertFails(String code, JobHandle job, Duration limit) {
+        assertThatThrownBy(() -> job.await(limit))
+                .isInstanceOfSatisfying(
+                        CallException.class, error -> assertThat(error.code()).isEqualTo(code));
+    }
+
+    @Test
+    void aHandlerOutlastsItsLeaseThroughRekeysWhileHandlersOfMessagesAreBusy() {
+        work(bob, Duration.ofMinutes(4));
+        JobHandle job = jobs(alice).submit(JOB.text("long"));
+        world.peers.forEach(peer -> peer.process().keepBusy(Duration.ofHours(1)));
+        work(carol, Duration.ZERO);
+        world.rekey(room);
+        world.time.after(Duration.ofMinutes(2), () -> world.rekey(room));
+
+        assertThat(job.await(LONG).text()).isEqualTo("long");
+        assertThat(runs).containsExactly("bob 1");
+    }
+
+    @Test
+    void aWorkerThatCannotRenewIsInterruptedBeforeAnotherBegins() {
+        work(bob, Duration.ofHours(1));
+        JobHandle job = jobs(alice).submit(JOB);
+        work(carol, Duration.ZERO);
+
+        bob.network.storageLoss = 1;
+
+        assertThat(job.await(LONG).worker()).isEqualTo(carol.endpoint());
+        assertThat(runs).containsExactly("bob 1", "bob interrupted true", "carol 2");
+    }
+
+    @Test
+    void aJobThatKillsEachWorkerFailsAlthoughNoneIsLeft() {
+        JobHandle job = jobs(alice).submit(JOB.attempts(2));
+        for (SimulatedPeer worker : List.of(bob, carol)) {
+            int before = runs.size();
+            work(worker, Duration.ofHours(1));
+            assertThat(world.time.passUntil(() -> runs.size() > before, LONG)).isTrue();
+            worker.kill();
+        }
+
+        assertFails(CallException.ABANDONED, job, LONG);
+        world.start(List.of(bob));
+        assertThat(jobs(bob).list()).containsExactly(job.info());
+        assertThat(runs).containsExactly("bob 1", "carol 2");
+    }
+
+    @Test
+    void aWaitEndsWithoutItsJobUntilThatExpires() {
+        JobHandle job = jobs(alice).submit(JOB);
+        assertFails(CallException.DEADLINE, job, LONG);
+
+        room.history().trimTo(0);
+
+        assertFails(CallException.EXPIRED, job, LONG);
+        assertThat(job.info().state()).isEqualTo(JobInfo.State.EXPIRED);
+        assertThat(jobs(alice).list()).isEmpty();
+    }
+
+    @Test
+    void aRestoreTakesBackWhatCameAfterItsCopy() {
+        JobHandle kept = jobs(alice).submit(JOB.text("kept"));
+        room.history().copy();
+        JobHandle lost = jobs(alice).submit(JOB.text("lost"));
+        work(bob, Duration.ofSeconds(30));
+
+        world.restore(room);
+
+        assertFails(CallException.EXPIRED, lost, LONG);
+        assertThat(kept.await(LONG).text()).isEqualTo("kept");
+        assertThat(jobs(carol).list()).containsExactly(kept.info());
+    }
+
+    @Test
+    void contentsAndResultsThatLeftTheMemoryAreReadAgain() {
+        List<JobHandle> all = new ArrayList<>();
+        for (byte number = 0; number < 11; number++) {
+            byte[] content = new byte[JobRequest.MAX_BYTES];
+            content[0] = number;
+            all.add(jobs(alice).submit(JOB.bytes(MessageType.BYTES, content)));
+        }
+        work(bob, ServiceOffer.named("work").concurrency(1), Duration.ZERO);
+
+        assertThat(all.get(10).await(LONG).bytes()[0]).isEqualTo((byte) 10);
+        assertThat(all.get(0).await(Duration.ZERO).bytes())
+                .hasSize(JobRequest.MAX_BYTES)
+                .startsWith(0);
+    }
+
+    @Test
+    void idleWorkersShareJobsAndWasteNoClaim() {
+        work(bob, Duration.ZERO);
+        work(carol, Duration.ZERO);
+
+        List<JobResult> results = IntStream.range(0, 20)
+                .mapToObj(number -> jobs(alice).submit(JOB).await(LONG))
+                .toList();
+
+        assertThat(results).extracting(JobResult::worker).contains(bob.endpoint(), carol.endpoint());
+        assertThat(alice.texts(room)).hasSizeBetween(3 * 20 - 1, 3 * 20);
+    }
+
+    @Test
+    void aClosingWorkerFinishesItsJobAndTakesNoOther() {
+        work(bob, ServiceOffer.named("work").concurrency(1), Duration.ofSeconds(2));
+        JobHandle first = jobs(alice).submit(JOB);
+        JobHandle second = jobs(alice).submit(JOB);
+        assertThat(world.time.passUntil(() -> !runs.isEmpty(), MOMENT)).isTrue();
+        CompletableFuture<JobResult> waiting =
+                jobs(bob).find(second.id()).orElseThrow().result();
+
+        bob.stop();
+
+        assertThat(first.await(MOMENT).attempt()).isEqualTo(1);
+        assertThat(jobs(alice).list()).extracting(JobInfo::attempts).containsExactly(1, 0);
+        assertThatThrownBy(() -> waiting.getNow(null)).hasCauseInstanceOf(ClientClosedException.class);
+    }
+}
