@@ -6,6 +6,7 @@ import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobQueue;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.net.URI;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -23,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Measures calls in turns with bare requests of jnats on the same servers, and jobs, and what idle presence costs. */
@@ -32,6 +35,7 @@ final class CallBenchmark {
     private static final int IN_FLIGHT = 64;
     private static final int TURNS = 5;
     private static final Duration WARM_UP = Duration.ofSeconds(4);
+    private static final int JOBS = 1_000;
     private static final int INSTANCES = 100;
     /** Two announcements of each instance. */
     private static final Duration IDLE_TIME = Duration.ofSeconds(40);
@@ -58,6 +62,7 @@ final class CallBenchmark {
         try (NodeUnderTest node = run.startNode("node")) {
             try (CallPeers peers = new CallPeers(node.url(), node.url())) {
                 measureRequests("one node", peers, WARM_UP);
+                measureJobs(peers);
             }
             BodyBenchmark.measure(run, node.url());
             measureIdlePresence(node.url());
@@ -141,6 +146,30 @@ final class CallBenchmark {
         if (!places.tryAcquire(count, MessagePath.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
             throw new TimeoutException("no answer");
         }
+    }
+
+    /** Measures one submitter and one worker, with jobs that do nothing. */
+    private void measureJobs(CallPeers peers) throws Exception {
+        BusRoom room = peers.callerClient.createRoom(Optional.empty(), ClientProbe.KEPT);
+        room.invite(peers.workerClient.endpoint());
+        peers.workerClient
+                .room(room.id())
+                .jobs()
+                .work(ServiceOffer.named("echo").concurrency(IN_FLIGHT), job -> job.reply(job.text()));
+        JobQueue queue = room.jobs();
+        Callable<Double> perSecond = () -> {
+            long begin = System.nanoTime();
+            Stream.generate(() -> queue.submit("echo", "job"))
+                    .limit(JOBS)
+                    .toList()
+                    .forEach(job -> job.await(MessagePath.LIMIT));
+            return JOBS * 1e9 / (System.nanoTime() - begin);
+        };
+        var unused = perSecond.call();
+        run.eachRound(
+                "jobs",
+                round -> run.report()
+                        .add("jobs, submitted one after another", MeasureUnit.PER_SECOND, perSecond.call()));
     }
 
     /** Measures the processor time of this process, which has all instances and does nothing else. */

@@ -93,8 +93,7 @@ public final class BusRoom {
      * @throws ProblemException {@code room-without-history} when the room has none and the position is not now
      */
     public RoomSubscription subscribe(From from, Consumer<RoomMessage> handler) {
-        return new RoomSubscription(
-                room.messages().input().subscribe(from.start(), message -> handler.accept(new RoomMessage(message))));
+        return new RoomSubscription(room.subscribe(from.start(), message -> handler.accept(new RoomMessage(message))));
     }
 
     /**

@@ -46,6 +46,17 @@ final class DepartingMembersTest {
     }
 
     @Test
+    void ownerThatStartsLaterAndOnlyReadsChangesNothingAtFirst() {
+        world.leave(room, carol);
+        var unused = alice.startWithoutReaders();
+
+        world.time.pass(Duration.ofSeconds(10));
+        assertThat(epoch()).isEqualTo(1);
+        world.time.pass(Duration.ofSeconds(10));
+        assertThat(epoch()).isEqualTo(2);
+    }
+
+    @Test
     void twoOwnersMakeOneRekey() {
         alice.rooms().remove(room.id(), bob.endpoint());
         alice.rooms().invite(room.id(), bob.endpoint(), MemberRole.OWNER);

@@ -147,6 +147,13 @@ final class SimulatedPeer {
 
     /** @throws UnreachableException when the node or the bus does not answer */
     void start() {
+        startWithoutReaders().onRoom(room -> {
+            open.put(room.id(), room);
+            subscribe(room, room.info().policy().history().isPresent() ? saved : From.now(), reader(room.id()));
+        });
+    }
+
+    UnibusClient startWithoutReaders() {
         note("starts");
         runs++;
         process = newProcess();
@@ -161,10 +168,7 @@ final class SimulatedPeer {
                         state,
                         process);
         client = Optional.of(started);
-        started.onRoom(room -> {
-            open.put(room.id(), room);
-            subscribe(room, room.info().policy().history().isPresent() ? saved : From.now(), reader(room.id()));
-        });
+        return started;
     }
 
     /** Adds a reader for the rest of this run. */

@@ -14,6 +14,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -79,10 +80,8 @@ final class CallTransmitter {
         if (sending == null) {
             return;
         }
-        boolean interrupted = false;
         try {
             for (int sent = 1; sending != null; sent++) {
-                interrupted |= Thread.interrupted(); // or the NATS library would drop the frame
                 sending.run();
                 synchronized (clock) {
                     isSending = false;
@@ -97,10 +96,6 @@ final class CallTransmitter {
                 isSending = false;
             }
             throw e;
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 
@@ -130,9 +125,7 @@ final class CallTransmitter {
     }
 
     private void announce(BusLink link, String subject, Announcement announcement) {
-        announcements.seal(announcement).ifPresent(frame -> {
-            boolean unused = link.publish(subject, "", frame); // repeated on the next link
-        });
+        announcements.seal(announcement).ifPresent(frame -> despiteInterrupt(() -> link.publish(subject, "", frame)));
     }
 
     /** Returns the frame; empty if it has no message, or its receiver is no member: a removed member keeps its inbox. */
@@ -149,8 +142,23 @@ final class CallTransmitter {
     }
 
     private static void publish(BusLink link, CallChannel channel, FrameDraft frame, byte[] bytes) {
-        boolean unused = frame.wantsBounce
+        despiteInterrupt(() -> frame.wantsBounce
                 ? link.request(channel.otherInbox, channel.bounceSubject(frame), bytes)
-                : link.publish(channel.otherInbox, "", bytes); // a probe finds what is lost
+                : link.publish(channel.otherInbox, "", bytes));
+    }
+
+    /**
+     * Publishes on a thread of the program, on whose interrupt the NATS library drops the frame. A frame that a lost link drops
+     * is found by a probe, or repeated on the next link.
+     */
+    private static void despiteInterrupt(BooleanSupplier publication) {
+        boolean interrupted = Thread.interrupted();
+        if (!publication.getAsBoolean() && Thread.interrupted()) {
+            interrupted = true;
+            boolean unused = publication.getAsBoolean();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -11,6 +11,7 @@ import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.chain.ChainState;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,6 +22,12 @@ import java.util.function.Consumer;
  * nothing while the room does not change. Thread-safe.
  */
 public final class MemberKeeper {
+    /**
+     * The time after which a room is rekeyed that was waiting for it when it was opened, unless the program takes part earlier. So a
+     * program that only reads for a moment changes nothing.
+     */
+    private static final Duration START_DELAY = Duration.ofSeconds(15);
+
     /**
      * The parts that the keepers of all rooms share.
      *
@@ -63,6 +70,9 @@ public final class MemberKeeper {
     /** The version with which the task has last come to an end. */
     private volatile Version handled = new Version(0, 0);
 
+    /** The version at the opening, as long as its rekey is put off. */
+    private volatile Optional<Version> putOff;
+
     /**
      * @param revoked the members that were revoked when the room was opened
      * @param onFailure receives a failure that must end the room
@@ -76,6 +86,23 @@ public final class MemberKeeper {
         this.room = room;
         this.reports = new MemberReports(epochs.sealingState(), parts.chains(), parts.listener());
         this.task = new SerialTask(parts.runtime(), ClientRuntime.Work.REQUESTS, this::look, onFailure);
+        ChainState state = epochs.sealingState();
+        this.putOff = Optional.of(new Version(state.head().number(), listedRevoked))
+                .filter(first -> mayRekey(state) && isDue(state));
+    }
+
+    /** Begins to look after the room. */
+    public void start() {
+        if (putOff.isPresent()) {
+            parts.runtime().schedule(START_DELAY, this::takePart);
+        }
+        check();
+    }
+
+    /** Puts no rekey off any longer, since the program subscribes or sends. */
+    public void takePart() {
+        putOff = Optional.empty();
+        check();
     }
 
     /** Handles the room's entry in a node's list. Also tries again what a node has refused. */
@@ -107,6 +134,7 @@ public final class MemberKeeper {
         if (isHandled(state) || !mayRekey(state) || !(isDue(state) || areRevokedInDoubt(state))) {
             return false;
         }
+        putOff = Optional.empty();
         task.request();
         return true;
     }
@@ -138,6 +166,9 @@ public final class MemberKeeper {
         }
         ChainState state = epochs.sealingState();
         Version version = new Version(state.head().number(), listedRevoked);
+        if (putOff.equals(Optional.of(version))) {
+            return;
+        }
         try {
             act(state);
         } catch (ClientException e) {

@@ -12,9 +12,11 @@ import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.chain.ChainUpdater;
 import io.unibus.client.internal.chain.MemberKeeper;
 import io.unibus.client.internal.chain.RoomEpochs;
+import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.codec.HeadSightings;
 import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.job.RoomJobs;
+import io.unibus.client.internal.receive.ReadStart;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
@@ -28,6 +30,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -174,7 +177,13 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
         if (isClosed()) {
             client.session().unsubscribe(messages);
         }
-        members.ifPresent(MemberKeeper::check);
+        members.ifPresent(MemberKeeper::start);
+    }
+
+    /** Calls a handler with messages, beginning at a position. Returns the action that ends this. */
+    public Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler) {
+        members.ifPresent(MemberKeeper::takePart);
+        return messages.input().subscribe(start, handler);
     }
 
     /** Waits until the bus has granted the room, for some seconds at most. */
