@@ -34,6 +34,7 @@ final class CallScenario {
     /** The instances that each run was told are present, by their ids. */
     private final Map<SimulatedProcess, Map<String, InstanceInfo>> views = new HashMap<>();
 
+    private final List<String> outcomes = new ArrayList<>();
     private final List<String> broken = new ArrayList<>();
 
     CallScenario(long seed) {
@@ -47,8 +48,9 @@ final class CallScenario {
         return time.trace();
     }
 
-    List<SimulatedCall> calls() {
-        return calls;
+    /** Returns how each call had ended when it was judged. */
+    List<String> outcomes() {
+        return outcomes;
     }
 
     /** Plays the scenario, and returns the promises that the clients have broken. */
@@ -204,8 +206,9 @@ final class CallScenario {
         peer.process().setClockError(error);
     }
 
+    /** Leaves out rooms with history, in which the peer's subscription to messages may rightly fail of the removal. */
     private void remove(SimulatedPeer peer) {
-        if (peer.equals(world.carol) && room.hasMember(peer.endpoint())) {
+        if (peer.equals(world.carol) && !room.hasHistory() && room.hasMember(peer.endpoint())) {
             world.remove(room, peer);
         }
     }
@@ -231,6 +234,7 @@ final class CallScenario {
         require(world.node.bus().directFrames() == frames, "frames of calls still flow");
         require(threads.blocked() == 0, "a thread is still blocked");
         calls.forEach(call -> broken.addAll(call.judge(isMild)));
+        calls.forEach(call -> outcomes.add(call.outcome() + (call.wasRepeated() ? " after a repeat" : "")));
         members.forEach(peer -> judgePresence(peer, members));
         for (SimulatedPeer peer : world.peers) {
             require(!isMild || peer.refusals.isEmpty(), peer.name + " has refused " + peer.refusals);

@@ -23,9 +23,7 @@ final class CallSimulationTest {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
             CallScenario scenario = new CallScenario(seed);
             List<String> broken = play(scenario);
-            scenario.calls()
-                    .forEach(call -> outcomes.merge(
-                            call.outcome() + (call.wasRepeated() ? " after a repeat" : ""), 1, Integer::sum));
+            scenario.outcomes().forEach(outcome -> outcomes.merge(outcome, 1, Integer::sum));
             if (!broken.isEmpty()) {
                 if (failures.isEmpty()) {
                     System.out.println("the events of seed " + seed + ":\n" + String.join("\n", scenario.trace()));
