@@ -10,6 +10,7 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.PresenceEvent;
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
@@ -125,15 +126,36 @@ final class CallPromisesTest {
     }
 
     @Test
-    void idempotentCallMovesOnWithItsBody() {
+    void idempotentCallMovesOnWithItsBodyWithinTheDefaultDeadline() {
         serve(bob, ofSeconds(100));
-        CompletableFuture<CallReply> call = begin(WORK.text("?").idempotent());
+        CompletableFuture<CallReply> call =
+                begin(CallRequest.to("work").text("?").idempotent());
         serve(carol, ofSeconds(1));
         time.pass(ofMillis(100));
         bob.kill();
 
         assertThat(outcome(call)).isEqualTo("carol?");
         assertThat(runs).containsExactly("bob", "carol");
+    }
+
+    @Test
+    void idempotentCallOutlastsTheAbsenceOfItsWorkerWhileTheOtherIsBusy() {
+        var unused = carol.in(room).serve(ServiceOffer.named("work").concurrency(1), call -> {
+            runs.add("carol");
+            time.pass(Duration.ofMinutes(5));
+        });
+        var unusedCall = begin(WORK);
+        serve(bob, ofSeconds(20));
+        time.pass(ofSeconds(1));
+        CompletableFuture<CallReply> call = begin(WORK.idempotent());
+        time.pass(ofSeconds(1));
+        bob.network.reachesBus = false;
+        world.cut(bob);
+        time.pass(ofSeconds(10));
+        bob.network.reachesBus = true;
+
+        assertThat(outcome(call)).isEqualTo("bob");
+        assertThat(runs).containsExactly("carol", "bob", "bob");
     }
 
     @Test

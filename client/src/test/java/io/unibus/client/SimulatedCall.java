@@ -45,9 +45,9 @@ final class SimulatedCall {
     private final Plan plan;
     private final SimulatedPeer caller;
     private final SimulatedProcess process;
-    private final List<SimulatedProcess> runs = new ArrayList<>();
     private final List<String> received = new ArrayList<>();
     private final List<String> broken = new ArrayList<>();
+    private int runs;
     private Optional<CallException> error = Optional.empty();
     private Optional<Duration> took = Optional.empty();
 
@@ -107,8 +107,7 @@ final class SimulatedCall {
     /** Handles the call in a run of a worker. */
     void handle(IncomingCall call, SimulatedPeer worker, SimulatedProcess run) {
         worker.note("runs call " + number);
-        runs.add(run);
-        int attempt = runs.size();
+        int attempt = ++runs;
         boolean isTwoWay = plan.form() == Form.TWO_WAY;
         require(isTwoWay || call.text().equals(body()), "gave its handler another body");
         for (int part = 0; part < plan.parts(); part++) {
@@ -146,7 +145,7 @@ final class SimulatedCall {
     }
 
     boolean wasRepeated() {
-        return runs.size() > 1;
+        return runs > 1;
     }
 
     /**
@@ -157,23 +156,22 @@ final class SimulatedCall {
     List<String> judge(boolean mustSurvive) {
         boolean isWhole = outcome().equals("answer") || outcome().equals(OWN_CODE);
         CallException.Ran ran = error.map(CallException::ran).orElse(CallException.Ran.YES);
-        require(plan.isIdempotent() || runs.size() <= 1, "ran twice");
-        require(runs.stream().distinct().count() == runs.size(), "ran twice in one worker");
+        require(plan.isIdempotent() || runs <= 1, "ran twice");
         if (took.isEmpty()) {
             require(!process.isRunning(), "has not ended");
             return broken;
         }
         require(deadline().orElse(took.get()).plus(LATENESS).compareTo(took.get()) >= 0, "took " + took.get());
-        require(ran != CallException.Ran.NO || runs.isEmpty(), "ran, and says that it did not");
+        require(ran != CallException.Ran.NO || runs == 0, "ran, and says that it did not");
         require(ran != CallException.Ran.YES || isWhole, "ended as " + error);
-        require(ran != CallException.Ran.YES || !runs.isEmpty(), "did not run, and says that it did");
+        require(ran != CallException.Ran.YES || runs > 0, "did not run, and says that it did");
         require(!isWhole || plan.fails() == error.isPresent(), "has another end than its handler");
         require(
-                runs.isEmpty()
+                runs == 0
                         ? received.isEmpty()
-                        : IntStream.rangeClosed(1, runs.size()).anyMatch(attempt -> isFrom(attempt, isWhole)),
+                        : IntStream.rangeClosed(1, runs).anyMatch(attempt -> isFrom(attempt, isWhole)),
                 "got " + received.size() + " parts that are not those of one run");
-        require(!mustSurvive || isWhole || runs.isEmpty() || deadline().isPresent(), "broke off as " + error);
+        require(!mustSurvive || isWhole || runs == 0 || deadline().isPresent(), "broke off as " + error);
         return broken;
     }
 

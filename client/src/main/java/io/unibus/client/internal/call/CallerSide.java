@@ -36,6 +36,9 @@ final class CallerSide extends CallSide {
     /** The error to report if no further worker is found. */
     private Optional<CallException> setback = Optional.empty();
 
+    /** The time until which it seeks after it has left a worker that may only be changing its node. */
+    private long seeksUntil;
+
     private int attempts;
     private int openings;
     private long firstFrame;
@@ -115,6 +118,7 @@ final class CallerSide extends CallSide {
             openings++;
             owesOpening = false;
         }
+        frame.wantsBounce |= mayRepeat(); // silence alone would show a worker's death only after the usual deadline
         super.drainTo(frame, call, now);
     }
 
@@ -171,8 +175,17 @@ final class CallerSide extends CallSide {
             detach(call -> Optional.of(new CallMessage.Cancel(call, CallException.CANCELLED)));
             seekAgain();
         } else if (hasAlternative && mayRepeat()) {
+            seeksUntil = clock.now() + SILENCE_LIMIT;
             lost();
         }
+    }
+
+    /** Returns whether a search that has found nobody goes on. If so, all workers may get the call again. */
+    boolean seeksOn(long now) {
+        if (now < seeksUntil) {
+            tried.clear();
+        }
+        return now < seeksUntil;
     }
 
     @Override

@@ -151,7 +151,11 @@ final class WorkerChooser {
             answeredAt.putIfAbsent(call.request().service(), Math.min(search.endsAt, clock.after(ANSWER_TIME)));
         } else if (clock.isDue(search.endsAt, now)
                 && (!isVerifying.getAsBoolean() || now - search.endsAt > VERIFICATION_TIME)) {
-            call.abort(call.withoutWorker(true));
+            if (call.seeksOn(now)) {
+                search.endsAt = PresenceClock.NEVER;
+            } else {
+                call.abort(call.withoutWorker(true));
+            }
         }
     }
 
