@@ -10,7 +10,6 @@ import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Optional;
 
 /** Encodes the records of jobs as messages whose content is a list of fields, as {@code docs/jobs.md} specifies. */
@@ -58,7 +57,9 @@ public final class JobRecordCodec {
     }
 
     private static FrameMessage message(MessageType type, ByteBuffer fields) {
-        return FrameMessage.wrap(type, Arrays.copyOf(fields.array(), fields.position()));
+        byte[] written = new byte[fields.position()];
+        fields.get(0, written);
+        return FrameMessage.wrap(type, written);
     }
 
     /**

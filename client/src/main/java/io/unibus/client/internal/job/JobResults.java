@@ -132,6 +132,7 @@ final class JobResults {
         return result;
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private void forget(JobEntry job, CompletableFuture<JobResult> result) {
         synchronized (ledger) {
             incomplete.remove(result);
