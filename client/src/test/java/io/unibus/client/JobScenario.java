@@ -34,6 +34,8 @@ final class JobScenario {
     private final SimulatedRoom room;
     /** True if no fault can cost a lease, so that each job must run once. */
     private final boolean isMild;
+    /** True if the history expires or goes back, so that jobs may vanish or run anew. Waits must end and readers agree even so. */
+    private final boolean losesRecords;
 
     private final List<Consumer<SimulatedPeer>> faults = new ArrayList<>();
     private final Map<String, SimulatedPeer> submitters = new LinkedHashMap<>();
@@ -48,6 +50,7 @@ final class JobScenario {
         this.time = world.time;
         this.room = world.addRoom(SimulatedWorld.withHistory(true));
         this.isMild = time.chance(0.25);
+        this.losesRecords = !isMild && time.chance(0.3);
     }
 
     List<String> trace() {
@@ -86,6 +89,12 @@ final class JobScenario {
             faults.addAll(
                     List.of(this::pause, this::restart, this::restart, this::disturb, this::isolate, this::remove));
             faults.removeIf(fault -> time.chance(0.3));
+        }
+        if (losesRecords) {
+            faults.addAll(List.of(
+                    peer -> room.history().trimTo(time.random().nextInt(12)),
+                    peer -> room.history().copy(),
+                    peer -> world.restore(room)));
         }
         faults.addAll(List.of(
                 peer -> time.after(time.upTo(MOMENT), () -> world.cut(peer)),
@@ -128,7 +137,7 @@ final class JobScenario {
     private void handle(SimulatedPeer peer, SimulatedProcess run, IncomingJob job) {
         String attempt = job.text() + ", attempt " + job.attempt();
         peer.note("begins " + attempt);
-        check(begun.add(job.id() + " " + job.attempt()), attempt + " has run twice");
+        check(begun.add(job.id() + " " + job.attempt()) || losesRecords, attempt + " has run twice");
         boolean unused = run.await(() -> false, time.upTo(time.chance(0.4) ? LEASE.multipliedBy(2) : MOMENT));
         String outcome = attempt + " by " + peer.name;
         produced.add(outcome);
@@ -220,14 +229,20 @@ final class JobScenario {
         JobQueue fresh = queueOf(world.bob).orElseThrow();
         jobs = fresh.list();
         views.forEach(view -> check(withoutNames(view).equals(withoutNames(jobs)), "the readers disagree"));
+        world.peers.forEach(peer -> peer.faults.forEach(fault -> broken.add(peer.name + " " + fault)));
+        if (!losesRecords) {
+            judgeKeys();
+            jobs.forEach(job -> judge(job, fresh.find(job.id()).orElseThrow()));
+        }
+    }
+
+    private void judgeKeys() {
         submitters.forEach((key, peer) -> {
             long count = jobs.stream()
                     .filter(job -> job.key().equals(Optional.of(key)))
                     .count();
             check(count == 1 || (count == 0 && !room.hasMember(peer.endpoint())), key + " exists " + count + " times");
         });
-        jobs.forEach(job -> judge(job, fresh.find(job.id()).orElseThrow()));
-        world.peers.forEach(peer -> peer.faults.forEach(fault -> broken.add(peer.name + " " + fault)));
     }
 
     private void judge(JobInfo job, JobHandle handle) {
