@@ -9,6 +9,7 @@ import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ final class JobScenario {
 
     private final List<Consumer<SimulatedPeer>> faults = new ArrayList<>();
     private final Map<String, SimulatedPeer> submitters = new LinkedHashMap<>();
+    private final Map<String, Long> submittedAt = new HashMap<>();
     private final List<Wait> waits = new ArrayList<>();
     private final Set<String> begun = new HashSet<>();
     private final Set<String> produced = new HashSet<>();
@@ -113,6 +115,7 @@ final class JobScenario {
             do {
                 String key = "job " + submitters.size();
                 submitters.put(key, peer);
+                submittedAt.put(key, time.nanos());
                 submit(peer, key);
             } while (time.chance(0.3));
         }
@@ -138,6 +141,8 @@ final class JobScenario {
         String attempt = job.text() + ", attempt " + job.attempt();
         peer.note("begins " + attempt);
         check(begun.add(job.id() + " " + job.attempt()) || losesRecords, attempt + " has run twice");
+        long age = time.nanos() - submittedAt.getOrDefault(job.text(), Long.MAX_VALUE);
+        check(age >= (job.attempt() - 1) * LEASE.toNanos(), attempt + " has not waited for the leases before it");
         boolean unused = run.await(() -> false, time.upTo(time.chance(0.4) ? LEASE.multipliedBy(2) : MOMENT));
         String outcome = attempt + " by " + peer.name;
         produced.add(outcome);
