@@ -8,7 +8,6 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobQueue;
 import io.unibus.protocol.frame.MessageType;
-import java.io.IOException;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -22,19 +21,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Measures calls in turns with bare requests of jnats on the same servers, and jobs, and what idle presence costs. */
 final class CallBenchmark {
     private static final String BARE = "bare jnats";
     private static final int BYTES = 1_024;
     private static final int IN_FLIGHT = 64;
+    private static final int MOST_REQUESTS = 1_000_000;
     private static final int TURNS = 5;
-    private static final Duration WARM_UP = Duration.ofSeconds(4);
+    private static final Duration WARM_UP = Duration.ofSeconds(8);
     private static final int JOBS = 1_000;
     private static final int INSTANCES = 100;
     /** Two announcements of each instance. */
@@ -115,31 +114,60 @@ final class CallBenchmark {
                         Stats.of(bare.stream().map(figure).toList()).median());
     }
 
-    /** Keeps some requests in flight for a time, or for a million requests. */
+    /** Keeps some requests in flight for a time. With several, each reply sends the next request. */
     private static Turn take(Requests requests, int inFlight, Duration time) throws Exception {
-        long[] nanos = new long[1_000_000];
-        Semaphore places = new Semaphore(inFlight);
-        AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
-        int count = 0;
-        long begin = System.nanoTime();
-        for (; count < nanos.length && System.nanoTime() - begin < time.toNanos(); count++) {
-            acquire(places, 1);
-            int index = count;
+        TurnInFlight turn = new TurnInFlight(requests, time);
+        if (inFlight == 1) {
+            for (long sent = System.nanoTime(); turn.continues(); sent = System.nanoTime()) {
+                var unused = requests.blocking().call();
+                turn.note(sent);
+            }
+        } else {
+            CompletableFuture.allOf(Stream.generate(turn::chain).limit(inFlight).toArray(CompletableFuture[]::new))
+                    .get(time.plus(MessagePath.LIMIT).toSeconds(), TimeUnit.SECONDS);
+        }
+        return Turn.of(turn.nanos, turn.count.get(), System.nanoTime() - turn.begin);
+    }
+
+    private static final class TurnInFlight {
+        final long[] nanos = new long[MOST_REQUESTS + IN_FLIGHT];
+        final AtomicInteger count = new AtomicInteger();
+        final long begin = System.nanoTime();
+        final Requests requests;
+        final Duration time;
+
+        TurnInFlight(Requests requests, Duration time) {
+            this.requests = requests;
+            this.time = time;
+        }
+
+        boolean continues() {
+            return count.get() < MOST_REQUESTS && System.nanoTime() - begin < time.toNanos();
+        }
+
+        void note(long sent) {
+            nanos[count.getAndIncrement()] = System.nanoTime() - sent;
+        }
+
+        CompletableFuture<Boolean> chain() {
+            CompletableFuture<Boolean> end = new CompletableFuture<>();
+            send(end);
+            return end;
+        }
+
+        private void send(CompletableFuture<Boolean> end) {
             long sent = System.nanoTime();
-            CompletableFuture<?> reply = inFlight == 1
-                    ? CompletableFuture.completedFuture(requests.blocking().call())
-                    : requests.async().get();
-            var unused = reply.whenComplete((result, failure) -> {
-                nanos[index] = System.nanoTime() - sent;
-                failed.compareAndSet(null, failure);
-                places.release();
+            var unused = requests.async().get().whenComplete((reply, failure) -> {
+                note(sent);
+                if (failure != null) {
+                    end.completeExceptionally(failure);
+                } else if (continues()) {
+                    send(end);
+                } else {
+                    end.complete(true);
+                }
             });
         }
-        acquire(places, inFlight);
-        if (failed.get() != null) {
-            throw new IOException("a request has failed", failed.get());
-        }
-        return Turn.of(nanos, count, System.nanoTime() - begin);
     }
 
     static void acquire(Semaphore places, int count) throws InterruptedException, TimeoutException {

@@ -2,6 +2,7 @@ package io.unibus.benchmarks;
 
 import io.nats.client.Connection;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
@@ -41,7 +42,10 @@ final class CallPeers implements AutoCloseable {
         this.caller = callerClient.createRoom();
         caller.invite(workerClient.endpoint());
         this.worker = workerClient.room(caller.id());
-        this.bareCaller = Nats.connect(callerBus.get());
+        this.bareCaller = Nats.connect(Options.builder()
+                .server(callerBus.get())
+                .dontForceFlushOnRequest()
+                .build());
         this.bareWorker = Nats.connect(workerBus.get());
     }
 

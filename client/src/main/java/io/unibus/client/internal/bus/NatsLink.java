@@ -126,7 +126,10 @@ public final class NatsLink implements BusLink {
     @Override
     public String reasonOfEnd() {
         @Nullable String error = connection.getLastError();
-        return error == null || error.isEmpty() ? "the node closed it, or did not answer" : error;
+        // A denial ends no connection, but stays the last error.
+        return error == null || error.isEmpty() || VIOLATION.matcher(error).matches()
+                ? "the node closed it, or did not answer"
+                : error;
     }
 
     @Override

@@ -35,6 +35,7 @@ final class CallTransmitter {
     private final Consumer<byte[]> loopback;
     private final Set<CallChannel> ready = new LinkedHashSet<>();
     private boolean isSending;
+    private boolean isScheduled;
     /** Used by the thread that is sending. */
     private ByteBuffer content = ByteBuffer.allocate(0);
 
@@ -71,15 +72,39 @@ final class CallTransmitter {
         return announcer.hasDue() || !ready.isEmpty();
     }
 
-    /** Sends what is due and may be sent, unless another thread does. Call it without the monitor. */
+    /**
+     * Sends what is due and may be sent, unless another thread does. If handlers or futures are about to run, it does so after
+     * them, so that their messages share frames. Call it without the monitor.
+     */
     void flush() {
-        Runnable sending;
+        Runnable first = null;
         synchronized (clock) {
-            sending = isSending ? null : next();
+            if (isSending || isScheduled || !hasDue()) {
+                return;
+            }
+            if (clock.runtime().hasWaitingCalls()) {
+                schedule();
+            } else {
+                first = next();
+            }
         }
-        if (sending == null) {
-            return;
-        }
+        send(first);
+    }
+
+    private void schedule() {
+        isScheduled = true;
+        clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> {
+            Runnable first;
+            synchronized (clock) {
+                isScheduled = false;
+                first = next();
+            }
+            send(first);
+        });
+    }
+
+    private void send(@Nullable Runnable first) {
+        Runnable sending = first;
         try {
             for (int sent = 1; sending != null; sent++) {
                 sending.run();
@@ -87,7 +112,7 @@ final class CallTransmitter {
                     isSending = false;
                     sending = sent < TURN ? next() : null;
                     if (sent == TURN && hasDue()) {
-                        clock.runtime().executor(ClientRuntime.Work.CALLS).execute(this::flush);
+                        schedule();
                     }
                 }
             }

@@ -32,6 +32,11 @@ public interface ClientRuntime extends InstantSource {
     /** Returns the executor for a kind of work. It discards tasks after {@link #shutDown}. */
     Executor executor(Work work);
 
+    /** Returns whether tasks of {@link Work#CALLS} are about to begin. An estimate. */
+    default boolean hasWaitingCalls() {
+        return false;
+    }
+
     /** Runs a task on a thread that {@link #shutDown} does not end, so that the task may call it. */
     void runApart(Runnable task);
 

@@ -31,6 +31,7 @@ public final class ThreadRuntime implements ClientRuntime {
             new ScheduledThreadPoolExecutor(1, ElasticPool.named("unibus-timer"), (task, ended) -> {});
     private final Map<Work, ElasticPool> pools = new EnumMap<>(Work.class);
     private final Optional<Executor> handlers;
+    private final RelayExecutor calls;
     private final AtomicReference<@Nullable CompletableFuture<Boolean>> nextSignal = new AtomicReference<>();
 
     /** @param handlers the program's executor for handlers; empty for threads of the client */
@@ -39,7 +40,9 @@ public final class ThreadRuntime implements ClientRuntime {
         pools.put(Work.HANDLERS, new ElasticPool("unibus-room", HANDLER_THREADS, MOST_BLOCKED_HANDLERS, timer));
         pools.put(Work.REQUESTS, new ElasticPool("unibus-request", REQUEST_THREADS, REQUEST_THREADS, timer));
         pools.put(Work.CONNECTION, new ElasticPool("unibus-connection", 1, 1, timer));
-        pools.put(Work.CALLS, new ElasticPool("unibus-call", CALL_THREADS, CALL_THREADS, timer));
+        ElasticPool callThreads = new ElasticPool("unibus-call", CALL_THREADS, CALL_THREADS, timer);
+        pools.put(Work.CALLS, callThreads);
+        this.calls = new RelayExecutor(callThreads);
         pools.put(Work.SENDING, new ElasticPool("unibus-outbox", 1, 1, timer));
     }
 
@@ -60,7 +63,15 @@ public final class ThreadRuntime implements ClientRuntime {
 
     @Override
     public Executor executor(Work work) {
+        if (work == Work.CALLS) {
+            return calls;
+        }
         return handlers.filter(given -> work == Work.HANDLERS).orElse(Objects.requireNonNull(pools.get(work)));
+    }
+
+    @Override
+    public boolean hasWaitingCalls() {
+        return calls.hasWaiting();
     }
 
     @Override
