@@ -36,6 +36,12 @@ public interface IncomingJob {
     /** Returns whether this worker has lost the job although the handler has not returned. */
     boolean isCancelled();
 
+    /**
+     * Ends this attempt without an outcome, whatever the handler then returns or throws. The job goes on as if this worker had
+     * died: when the lease is over, its next attempt begins, or after the last one it is {@code abandoned}.
+     */
+    void giveUp();
+
     /** Sets the result to text, like {@link #reply(MessageType, byte[])}. */
     default void reply(String text) {
         reply(MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));

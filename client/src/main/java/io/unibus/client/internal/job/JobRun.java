@@ -126,6 +126,13 @@ final class JobRun {
         }
 
         @Override
+        public void giveUp() {
+            synchronized (JobRun.this) {
+                isCancelled = true;
+            }
+        }
+
+        @Override
         public void reply(MessageType type, byte[] bytes) {
             if (bytes.length > JobRecord.MAX_CONTENT_BYTES) {
                 throw new CallException(

@@ -43,7 +43,7 @@ final class CommandBackend implements ServiceBackend {
         try (tree) {
             DaemonThreads.start(
                     "serve-input", () -> feed(task.body(), tree.command().getOutputStream()));
-            relay(tree, reply);
+            relay(tree.command(), reply);
             int exitCode = tree.command().waitFor();
             if (exitCode != 0) {
                 throw new CallException(CallException.FAILED, "the command has ended with exit code " + exitCode);
@@ -53,11 +53,11 @@ final class CommandBackend implements ServiceBackend {
         }
     }
 
-    private ProcessTree start(ServiceTask task) {
+    private ProcessTree start(ServiceTask task) throws BackendDownException {
         try {
             return ProcessTree.start(words, environment -> describe(task, environment));
         } catch (IOException e) {
-            throw ServiceBackend.failure("the worker cannot start its command", e);
+            throw new BackendDownException("the worker cannot start its command", e);
         }
     }
 
@@ -91,17 +91,13 @@ final class CommandBackend implements ServiceBackend {
     }
 
     /** Copies the output. Another thread reads it, since an interrupt does not end the read of a pipe. */
-    private static void relay(ProcessTree tree, OutputStream reply) throws IOException, InterruptedException {
+    private static void relay(Process command, OutputStream reply) throws IOException, InterruptedException {
         BlockingQueue<ByteBuffer> pieces = new ArrayBlockingQueue<>(1);
-        Thread reader =
-                DaemonThreads.start("serve-output", () -> read(tree.command().getInputStream(), pieces));
+        Thread reader = DaemonThreads.start("serve-output", () -> read(command.getInputStream(), pieces));
         try {
             int silentPolls = 0;
             while (silentPolls < MOST_SILENT_POLLS) {
-                boolean hasExited = !tree.command().isAlive();
-                if (hasExited) {
-                    tree.end(); // its background processes keep the output open
-                }
+                boolean hasExited = !command.isAlive();
                 ByteBuffer piece = pieces.poll(POLL.toMillis(), TimeUnit.MILLISECONDS);
                 if (piece == null) {
                     silentPolls += hasExited ? 1 : 0;

@@ -7,8 +7,10 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -91,19 +93,24 @@ final class HttpBackend implements ServiceBackend {
     }
 
     /** Returns the status. The response is pushed to the reply, since its stream would ignore an interrupt in Java 17. */
-    private int exchange(HttpRequest request, OutputStream reply) throws InterruptedException {
+    private int exchange(HttpRequest request, OutputStream reply) throws BackendDownException, InterruptedException {
         try {
             return http.send(
                             request,
                             BodyHandlers.ofByteArrayConsumer(piece -> piece.ifPresent(bytes -> write(bytes, reply))))
                     .statusCode();
+        } catch (ConnectException | HttpConnectTimeoutException e) {
+            throw new BackendDownException("the worker cannot reach its server", e);
         } catch (IOException e) {
             for (Throwable cause = e; cause != null; cause = cause.getCause()) {
                 if (cause instanceof CallException refusal) {
                     throw refusal;
                 }
             }
-            throw ServiceBackend.failure("the worker has no whole response from its server", e);
+            CallException failure =
+                    new CallException(CallException.FAILED, "the worker has no whole response from its server");
+            failure.initCause(e);
+            throw failure;
         }
     }
 

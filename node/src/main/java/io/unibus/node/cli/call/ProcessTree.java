@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A command with all processes that it starts. They are found as its descendants, by its session, and by a variable in their
- * environment. A shell process, the guard, ends them at {@link #close}, and when this JVM dies.
+ * environment. A shell process, the guard, ends them when the command exits, at {@link #close}, and when this JVM dies.
  * Thread-safe; closed by whoever started it.
  */
 final class ProcessTree implements AutoCloseable {
@@ -52,6 +53,9 @@ final class ProcessTree implements AutoCloseable {
      * @param environment changes the variables that it inherits
      */
     static ProcessTree start(List<String> words, Consumer<Map<String, String>> environment) throws IOException {
+        if (findProgram(words.get(0)).isEmpty()) { // setsid would start, and turn this into an exit code
+            throw new NoSuchFileException(words.get(0), null, "there is no such program that you may run");
+        }
         String mark = "CALL_TREE_" + UUID.randomUUID().toString().replace("-", "");
         ProcessBuilder builder = inNewSession(words).redirectError(Redirect.INHERIT);
         environment.accept(builder.environment());
@@ -65,10 +69,11 @@ final class ProcessTree implements AutoCloseable {
             throw e;
         }
         tree.tellGuard(Long.toString(tree.command.pid()));
+        var unused = tree.command.onExit().thenRun(tree::end); // at once: later, its pid may name another session
         return tree;
     }
 
-    private static Process startGuard(String mark) throws IOException {
+    static Process startGuard(String mark) throws IOException {
         ProcessBuilder guard = inNewSession(List.of("/bin/sh", "-c", GUARD_SCRIPT, "unibus-serve-guard", mark))
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD);
@@ -102,7 +107,7 @@ final class ProcessTree implements AutoCloseable {
     }
 
     /** Begins to end all processes, without waiting. */
-    void end() {
+    private void end() {
         if (isEnding.compareAndSet(false, true)) {
             Stream<ProcessHandle> known = command.isAlive()
                     ? Stream.concat(Stream.of(command.toHandle()), command.descendants())

@@ -104,7 +104,7 @@ public final class ServeCommand extends BusRoomCommand {
                 });
                 ServiceHandle offered =
                         jobs ? room.jobs().work(limited, handler::work) : room.serve(limited, handler::answer);
-                serve(bus, room, offered, notices);
+                serve(bus, room, offered, handler, notices);
                 RuntimeException reason = loss.get();
                 if (reason != null) {
                     throw reason;
@@ -130,10 +130,12 @@ public final class ServeCommand extends BusRoomCommand {
     }
 
     /** Serves until a signal comes or the room is lost. */
-    private void serve(UnibusClient bus, BusRoom room, ServiceHandle offered, StderrNotices notices) {
+    private void serve(
+            UnibusClient bus, BusRoom room, ServiceHandle offered, BackendHandler handler, StderrNotices notices) {
         for (String signal : List.of("TERM", "INT")) {
             ProcessSignals.handle(signal, () -> {
                 signals.incrementAndGet();
+                handler.beginStop();
                 bus.stop();
             });
         }

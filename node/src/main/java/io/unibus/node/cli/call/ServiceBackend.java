@@ -10,6 +10,7 @@ interface ServiceBackend extends AutoCloseable {
      * Does a task, and flushes each piece of the reply. An interrupt ends it.
      *
      * @throws CallException with what the caller is told; its cause, if any, is for the operator alone
+     * @throws BackendDownException when nothing was started
      * @throws IOException when the reply is not taken
      */
     void run(ServiceTask task, OutputStream reply) throws IOException, InterruptedException;
@@ -17,11 +18,4 @@ interface ServiceBackend extends AutoCloseable {
     /** Ends what is left of its tasks. */
     @Override
     default void close() {}
-
-    /** Returns a failure that tells the caller no detail of this host. */
-    static CallException failure(String forCaller, Throwable cause) {
-        CallException failure = new CallException(CallException.FAILED, forCaller);
-        failure.initCause(cause);
-        return failure;
-    }
 }

@@ -4,8 +4,20 @@
 # is also the id of its session. The second comes at the end, with the pids of the command and its descendants.
 trap '' HUP INT TERM
 mark=$1
+
+# Prints a pid, and those of its descendants.
+family() {
+    echo "$1"
+    for child in $(pgrep -P "$1"); do family "$child"; done
+}
+
 read -r session || session=none
-read -r known || known=$session
+if ! read -r known; then
+    # The JVM's death has closed the command's input too. Stop it before it takes that for the end of the body. SIGTERM has to
+    # wait for the search, since the children of a dead process are no longer its descendants.
+    kill -s STOP -- "$session" "-$session"
+    known=$({ family "$session"; pgrep -g "$session"; } | sort -u)
+fi
 
 # Prints the pids of those that live. Without /proc, only the known ones are found.
 living() {
@@ -31,7 +43,7 @@ round=0
 while left=$(living) && [ -n "$left" ] && [ "$round" -lt 20 ]; do
     # shellcheck disable=SC2086 # pids are words
     case $round in
-        0) kill -TERM $left ;;
+        0) kill -TERM $left; kill -CONT $left ;;
         1?) kill -KILL $left ;;
     esac
     if [ "$round" -eq 0 ]; then sleep 0.02; else sleep 0.2; fi

@@ -14,21 +14,29 @@ import io.unibus.client.CallException;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
 import io.unibus.protocol.frame.MessageType;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -227,6 +235,102 @@ final class ServiceBackendsIT {
         assertThat(seen.take()).isEqualTo("cut");
     }
 
+    @Test
+    void backgroundProcessesEndWhileTheCallerTakesNothing() throws Exception {
+        BlockingQueue<String> pids = new LinkedBlockingQueue<>();
+        Semaphore taken = new Semaphore(0);
+        OutputStream paused = new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                pids.add(toString(UTF_8).strip());
+                taken.acquireUninterruptibly();
+            }
+        };
+        ServiceBackend backend = new CommandBackend(List.of("sh", "-c", "sleep 300 & echo $!; sleep 0.1"));
+        CallRequest request = offer((task, reply) -> backend.run(task, paused));
+        opened.push(backend);
+        opened.push(taken::release);
+        opened.push(scene.alice.stream(request));
+
+        awaitGone(pids.take());
+    }
+
+    @Test
+    void guardEndsDescendantsThatOnlyTheirParentGivesAwayWhenItsPipeCloses() throws Exception {
+        Process command = new ProcessBuilder("sh", "-c", "sleep 300 & echo $$ $!; wait").start();
+        String pids = lines(command.getInputStream()).readLine();
+        opened.push(command::destroyForcibly);
+        command.descendants().forEach(child -> opened.push(child::destroyForcibly));
+        Process guard = ProcessTree.startGuard("NO_PROCESS_HAS_THIS");
+
+        try (OutputStream pipe = guard.getOutputStream()) {
+            pipe.write((command.pid() + "\n").getBytes(UTF_8));
+        }
+
+        awaitGone(pids);
+        assertThat(command.waitFor()).as("ended by SIGTERM").isEqualTo(143);
+        assertThat(guard.waitFor()).isZero();
+    }
+
+    @Test
+    void jobWaitsForAServerThatIsDown() throws Exception {
+        HttpServer server = HttpServer.create();
+        server.createContext(
+                "/",
+                exchange -> respond(
+                        exchange, 200, new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+        int port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        opened.push(() -> server.stop(0));
+        JobHandle job = submitTo(new BackendHandler(serverAt(port), notices::add));
+        assertThat(notices.take()).contains("waits for at most 300 s: the worker cannot reach its server");
+        assertFails(CallException.FAILED, () -> scene.alice.request(forwardTo(port)));
+
+        server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
+        server.start();
+
+        assertThat(job.await(SOON).text()).isEqualTo("body");
+    }
+
+    @Test
+    void jobWhoseCommandDoesNotStartIsLeftToItsNextAttempt(@TempDir Path directory) throws Exception {
+        Path program = directory.resolve("cat");
+        JobHandle job = submitTo(
+                new BackendHandler(new CommandBackend(List.of(program.toString())), notices::add, Duration.ZERO));
+        assertThat(notices.take()).contains("waits for");
+        assertThat(notices.take()).contains("is left to its next attempt: the worker cannot start its command");
+
+        Files.createSymbolicLink(program, ProcessTree.findProgram("cat").orElseThrow());
+
+        JobResult result = job.await(SOON);
+        assertThat(result.text()).isEqualTo("body");
+        assertThat(result.attempt()).isGreaterThan(1);
+    }
+
+    @Test
+    void failureOfAJobIsFinalOnlyBeforeTheStop() {
+        List<String> words = List.of("sh", "-c", "[ $JOB_ATTEMPT -gt 1 ] || kill -TERM $$; cat");
+        BackendHandler handler = new BackendHandler(new CommandBackend(words), notices::add);
+        assertFails(CallException.FAILED, () -> submitTo(handler).await(SOON));
+
+        handler.beginStop();
+
+        assertThat(submitTo(handler).await(SOON).text()).isEqualTo("body");
+    }
+
+    private JobHandle submitTo(BackendHandler handler) {
+        String name = "service-" + services.incrementAndGet();
+        opened.push(scene.bob.jobs().work(name, handler::work));
+        return scene.alice
+                .jobs()
+                .submit(JobRequest.to(name)
+                        .text("body")
+                        .lease(Duration.ofSeconds(2))
+                        .attempts(100));
+    }
+
     private static void respond(HttpExchange exchange, int status, String body) throws IOException {
         exchange.sendResponseHeaders(status, 0);
         exchange.getResponseBody().write(body.getBytes(UTF_8));
@@ -253,7 +357,11 @@ final class ServiceBackendsIT {
     }
 
     private CallRequest forwardTo(int port) {
-        return offer(new HttpBackend(new HttpTarget(URI.create("http://127.0.0.1:" + port + "/api"))));
+        return offer(serverAt(port));
+    }
+
+    private static ServiceBackend serverAt(int port) {
+        return new HttpBackend(new HttpTarget(URI.create("http://127.0.0.1:" + port + "/api")));
     }
 
     private CallRequest offer(ServiceBackend backend) {
