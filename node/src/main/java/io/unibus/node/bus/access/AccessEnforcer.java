@@ -3,6 +3,7 @@ package io.unibus.node.bus.access;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.control.BusAccess;
 import io.unibus.node.control.ControlPlane;
+import io.unibus.node.control.GrantedRoom;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.Endpoint;
 import io.unibus.store.AccessListener;
@@ -151,11 +152,12 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
 
     private void compare(Endpoint endpoint, BusAccess access) {
         for (PeerConnection connection : registry.of(endpoint)) {
+            Set<GrantedRoom> held = connection.granted().orElse(Set.of());
             PeerConnection.Effect effect = connection.compare(access, nanoTime.getAsLong());
             if (connection.isLocal() && effect == PeerConnection.Effect.LOSS) {
                 kick(connection, LOST_PERMISSIONS);
             } else if (connection.isLocal() && effect == PeerConnection.Effect.GAIN) {
-                reloader.request(connection);
+                reloader.request(connection, held);
             } else if (effect == PeerConnection.Effect.LOSS) {
                 kicks.after(REMOTE_GRACE.toMillis(), () -> kickRemote(connection));
             }

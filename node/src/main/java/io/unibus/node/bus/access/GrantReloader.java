@@ -1,10 +1,13 @@
 package io.unibus.node.bus.access;
 
 import io.unibus.node.bus.system.ServerRequests;
+import io.unibus.node.control.GrantedRoom;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -26,11 +29,15 @@ final class GrantReloader implements AutoCloseable {
 
     private static final Duration RETRY = Duration.ofMillis(200);
 
+    /** The delay of a reload that only {@link RepeatedGrants} want. Any earlier reload serves them too. */
+    private static final Duration PUT_OFF = Duration.ofSeconds(3);
+
     private final ServerRequests servers;
     private final Supplier<Optional<String>> ownServer;
     private final BooleanSupplier answersLogins;
     private final Consumer<Collection<Endpoint>> onGranted;
     private final LongSupplier nanoTime;
+    private final RepeatedGrants repeated;
     private final DaemonWorker worker = new DaemonWorker("bus-reload");
     private final ReloadPacer pacer = new ReloadPacer(); // used by the worker only
 
@@ -38,6 +45,7 @@ final class GrantReloader implements AutoCloseable {
     private final Set<Endpoint> waiting = new HashSet<>();
 
     private boolean isDue;
+    private boolean isPutOff;
     private boolean isFailing; // used by the worker only
 
     /**
@@ -57,13 +65,49 @@ final class GrantReloader implements AutoCloseable {
         this.answersLogins = answersLogins;
         this.onGranted = onGranted;
         this.nanoTime = nanoTime;
+        this.repeated = new RepeatedGrants(nanoTime);
     }
 
-    /** Requests a reload for a connection that has gained permissions. Never blocks. */
-    synchronized void request(PeerConnection connection) {
+    /**
+     * Requests a reload for a connection that has gained permissions. Never blocks.
+     *
+     * @param held its rooms before the gain
+     */
+    synchronized void request(PeerConnection connection, Set<GrantedRoom> held) {
         if (connection.namesRooms()) {
             waiting.add(connection.endpoint());
+            if (!isDue && isExcessive(connection, held)) {
+                putOff();
+                return;
+            }
         }
+        makeDue();
+    }
+
+    private boolean isExcessive(PeerConnection connection, Set<GrantedRoom> held) {
+        return connection.granted().orElse(Set.of()).stream()
+                .filter(room -> !held.contains(room))
+                .map(GrantedRoom::roomId)
+                .min(Comparator.comparing(RoomId::value))
+                .map(room -> repeated.isExcessive(connection.endpoint(), room))
+                .orElse(false);
+    }
+
+    private synchronized void putOff() {
+        if (!isPutOff) {
+            isPutOff = true;
+            worker.after(PUT_OFF.toMillis(), this::catchUp);
+        }
+    }
+
+    private synchronized void catchUp() {
+        isPutOff = false;
+        if (!waiting.isEmpty()) {
+            makeDue();
+        }
+    }
+
+    private synchronized void makeDue() {
         if (!isDue) {
             isDue = true;
             worker.execute(this::schedule); // after a reload that is under way, whose duration counts
