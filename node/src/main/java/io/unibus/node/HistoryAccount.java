@@ -4,6 +4,7 @@ import io.nats.client.Connection;
 import io.unibus.embeddednats.StreamFiles;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.bus.NodeBus;
+import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.node.host.ScratchDirectory;
@@ -44,7 +45,7 @@ public final class HistoryAccount implements ConnectionSource, AutoCloseable {
      * Opens a copy of the histories in the data directory of a stopped node, which is not changed. Returns empty if it has
      * none.
      *
-     * @throws FatalException when they cannot be copied
+     * @throws FatalException when they cannot be copied, or another process uses the directory
      */
     public static Optional<HistoryAccount> ofCopy(Path dataDir) {
         try {
@@ -102,10 +103,13 @@ public final class HistoryAccount implements ConnectionSource, AutoCloseable {
     private static Path copy(List<Path> streams, ScratchDirectory scratch, Path dataDir) {
         Path copy = scratch.resolve("data");
         try {
-            for (Path stream : streams) {
-                StreamFiles.copyForOneServer(
-                        stream, StandaloneBus.streamsIn(copy, NodeBus.HISTORY).resolve(stream.getFileName()));
-            }
+            DataDirectory.readWhileUnused(dataDir, () -> {
+                for (Path stream : streams) {
+                    StreamFiles.copyForOneServer(
+                            stream,
+                            StandaloneBus.streamsIn(copy, NodeBus.HISTORY).resolve(stream.getFileName()));
+                }
+            });
             return copy;
         } catch (IOException e) {
             throw unreadable(dataDir, e);

@@ -251,6 +251,36 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /** Reads files of a data directory. */
+    public interface Reading {
+        void run() throws IOException;
+    }
+
+    /**
+     * Reads files that a node changes, and keeps nodes from starting meanwhile. The caller may hold the lock already.
+     *
+     * @throws FatalException when another process has locked the directory
+     */
+    public static void readWhileUnused(Path dataDir, Reading reading) throws IOException {
+        Path real = dataDir.toRealPath();
+        if (Files.notExists(real.resolve(LOCK)) || !LOCKED.add(real)) {
+            reading.run();
+            return;
+        }
+        try (FileChannel channel = FileChannel.open(real.resolve(LOCK), StandardOpenOption.READ)) {
+            if (channel.tryLock(0, Long.MAX_VALUE, true) == null) {
+                throw new FatalException(
+                        ExitCode.TRY_AGAIN,
+                        "the data directory " + dataDir + " is in use" + readHolder(channel)
+                                + ", perhaps by a node that is starting or runs in another container. To do: try again"
+                                + " when it is ready, run this command in its container, or stop it");
+            }
+            reading.run();
+        } finally {
+            LOCKED.remove(real);
+        }
+    }
+
     /** Records the version of the directory's format, if it names none yet. Call it after {@link #lock}. */
     public void recordFormat() {
         try {
