@@ -45,7 +45,11 @@ public final class HistorySnapshot implements AutoCloseable {
 
     /** Returns the number of messages in the histories of the given rooms; empty if that is unknown. */
     public OptionalLong count(Map<RoomId, HistoryPolicy> rooms) {
-        return rooms.isEmpty() || export.isPresent() ? OptionalLong.of(of(rooms).count()) : OptionalLong.empty();
+        return rooms.isEmpty()
+                        || export.filter(histories -> histories.canRead(rooms.keySet()))
+                                .isPresent()
+                ? OptionalLong.of(of(rooms).count())
+                : OptionalLong.empty();
     }
 
     @Override

@@ -55,7 +55,6 @@ final class NodeSnapshots {
     private <T> T readRecords(Function<SnapshotSource, T> work) {
         if (config.store() == StoreKind.KV) {
             SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
-            SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
             return SnapshotStores.readCluster(bus.controlConnection(), work);
         }
         try (SnapshotSource records = SnapshotStores.ofDatabase(config.dataDir().resolve("unibus.db"))) {

@@ -5,6 +5,7 @@ import io.unibus.bootstrap.ClusterBuckets;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.node.history.HistoryImport;
+import io.unibus.node.history.HistorySubjects;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.store.kv.ConnectionSource;
@@ -98,7 +99,9 @@ public final class SnapshotStores {
      */
     public static HistoryImport.Target historyTarget(
             Connection control, ConnectionSource histories, boolean isUnfinishedMigration) {
-        return new HistoryImport.Target(histories, ClusterBuckets.over(control).replicas(), isUnfinishedMigration);
+        // Every cluster can feed these subjects. Its keeper converts them, if it can, once the room exists.
+        return new HistoryImport.Target(
+                histories, HistorySubjects.DIRECT, ClusterBuckets.over(control).replicas(), isUnfinishedMigration);
     }
 
     /**

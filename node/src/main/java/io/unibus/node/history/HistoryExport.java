@@ -3,6 +3,7 @@ package io.unibus.node.history;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotHistory;
@@ -11,38 +12,66 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The histories of a bus, each up to the message that was its last when the export began. Peers may go on sending. Every
- * method throws {@link io.unibus.store.errors.StoreUnavailableException} when the servers do not answer.
+ * method throws {@link StoreUnavailableException} when the servers do not answer.
  */
 public final class HistoryExport {
-    private final TransferStreams streams;
-    private final Map<RoomId, HistoryRange> ranges;
+    /** Limits the time that is spent on a bus that answers for no stream. */
+    private static final int MOST_FAILURES = 16;
 
-    private HistoryExport(TransferStreams streams, Map<RoomId, HistoryRange> ranges) {
+    private final TransferStreams streams;
+    private final Map<RoomId, HistoryRange> ranges = new HashMap<>();
+    private final Map<RoomId, StoreUnavailableException> failures = new HashMap<>();
+
+    private HistoryExport(TransferStreams streams) {
         this.streams = streams;
-        this.ranges = ranges;
     }
 
     /**
      * Fixes the end of each history. A snapshot of the rooms that is taken afterwards has the keys of all their messages.
+     * A stream that does not answer is an error only when its history is asked for.
      *
      * @param account leads to the account {@code HISTORY}
      */
     public static HistoryExport begin(ConnectionSource account) {
-        TransferStreams streams = new TransferStreams(account);
-        Map<RoomId, HistoryRange> ranges = new HashMap<>();
+        HistoryExport export = new HistoryExport(new TransferStreams(account, HistorySubjects.DIRECT));
         // One by one: the list of all streams silently leaves out those without a leader.
-        for (String name : streams.names()) {
-            BusSubjects.roomOfHistory(name)
-                    .ifPresent(room -> streams.state(room).ifPresent(state -> ranges.put(room, state.range())));
+        for (String name : export.streams.names()) {
+            BusSubjects.roomOfHistory(name).ifPresent(export::fixEnd);
         }
-        return new HistoryExport(streams, ranges);
+        return export;
+    }
+
+    private void fixEnd(RoomId room) {
+        try {
+            // After one failure, elections have had their time.
+            Optional<TransferStreams.State> state =
+                    failures.isEmpty() ? streams.state(room) : streams.stateAtOnce(room);
+            state.ifPresent(found -> ranges.put(room, found.range()));
+        } catch (StoreUnavailableException e) {
+            if (failures.size() == MOST_FAILURES || Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            failures.put(room, e);
+        }
+    }
+
+    /** Returns whether {@link #of} succeeds for the given rooms. */
+    public boolean canRead(Set<RoomId> rooms) {
+        return failures.keySet().stream().noneMatch(rooms::contains);
     }
 
     /** Returns the histories of the given rooms, without those that had no stream. */
     public HistorySource of(Map<RoomId, HistoryPolicy> rooms) {
+        failures.forEach((room, failure) -> {
+            if (rooms.containsKey(room)) {
+                throw failure;
+            }
+        });
         List<SnapshotHistory> histories = rooms.entrySet().stream()
                 .filter(room -> ranges.containsKey(room.getKey()))
                 .map(room -> new SnapshotHistory(

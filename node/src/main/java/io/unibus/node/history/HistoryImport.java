@@ -39,10 +39,12 @@ public final class HistoryImport {
      * The bus that receives histories.
      *
      * @param account leads to its account {@code HISTORY}
+     * @param subjects those that it is known to feed
      * @param replicas the number of replicas of new streams
      * @param isUnfinishedMigration whether a stream that ends before its history begins is an earlier copy of it
      */
-    public record Target(ConnectionSource account, int replicas, boolean isUnfinishedMigration) {}
+    public record Target(
+            ConnectionSource account, HistorySubjects subjects, int replicas, boolean isUnfinishedMigration) {}
 
     /**
      * The numbers of messages in the histories of a copy.
@@ -61,7 +63,7 @@ public final class HistoryImport {
     private record Verified(long last, Counts counts) {}
 
     public HistoryImport(Target target, ProgressListener progress) {
-        this.streams = new TransferStreams(target.account());
+        this.streams = new TransferStreams(target.account(), target.subjects());
         this.target = target;
         this.progress = progress;
     }

@@ -210,7 +210,7 @@ final class HistoryKeeper implements AutoCloseable {
     /** Converts streams in place. A message that is on its way then may get no receipt, and is sent again. */
     private List<String> convertSubjects(List<Room> rooms) {
         List<String> failures = new ArrayList<>();
-        if (subjects.get() == HistorySubjects.DIRECT || !leads.getAsBoolean()) {
+        if (!leads.getAsBoolean() || (subjects.get() == HistorySubjects.DIRECT && !streams.hasOneWay(LIST_LIMIT))) {
             return failures;
         }
         Set<String> direct = streams.directNames(LIST_LIMIT);

@@ -48,6 +48,14 @@ interface HistoryStreams {
     Set<String> directNames(Duration limit);
 
     /**
+     * Returns whether a stream has {@link HistorySubjects#ONE_WAY}. All nodes could feed those subjects then, which nodes that
+     * have restarted while another is absent cannot know otherwise.
+     *
+     * @throws HistoryUnavailableException when the servers do not answer within the limit
+     */
+    boolean hasOneWay(Duration limit);
+
+    /**
      * Deletes a stream with all its messages, if it exists.
      *
      * @throws HistoryUnavailableException when the outcome is not known within the limit

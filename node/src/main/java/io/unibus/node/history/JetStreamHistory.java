@@ -54,8 +54,9 @@ final class JetStreamHistory implements HistoryStreams {
     private final Supplier<HistorySubjects> subjects;
     private final LongSupplier nanoTime;
     private final DirectGets gets;
+    private volatile boolean hasSeenOneWay;
 
-    /** @param subjects returns the subjects for a new stream */
+    /** @param subjects returns the subjects for a new stream while none has {@link HistorySubjects#ONE_WAY} */
     JetStreamHistory(ConnectionSource connections, Supplier<HistorySubjects> subjects, LongSupplier nanoTime) {
         this.connections = connections;
         this.subjects = subjects;
@@ -63,10 +64,34 @@ final class JetStreamHistory implements HistoryStreams {
         this.gets = new DirectGets(connections, nanoTime);
     }
 
+    /** Returns the subjects for a new stream. */
+    HistorySubjects newSubjects(Duration limit) {
+        return retry(limit, this::askNewSubjects);
+    }
+
+    private HistorySubjects askNewSubjects(JetStreamManagement management) throws IOException, JetStreamApiException {
+        return subjects.get() == HistorySubjects.ONE_WAY || askForOneWay(management)
+                ? HistorySubjects.ONE_WAY
+                : HistorySubjects.DIRECT;
+    }
+
+    @Override
+    public boolean hasOneWay(Duration limit) {
+        return retry(limit, this::askForOneWay);
+    }
+
+    private boolean askForOneWay(JetStreamManagement management) throws IOException, JetStreamApiException {
+        String subject = HistorySubjects.ONE_WAY.of(BusSubjects.ALL_WRITTEN);
+        if (!hasSeenOneWay && !management.getStreamNames(subject).isEmpty()) {
+            hasSeenOneWay = true;
+        }
+        return hasSeenOneWay;
+    }
+
     /** Returns the configuration of a room's stream. It acknowledges nothing: the republished message is the receipt. */
-    StreamConfiguration configuration(RoomId room, HistoryPolicy policy, long first, int replicas) {
-        return subjects.get()
-                .applyTo(StreamConfiguration.builder(), room)
+    static StreamConfiguration configuration(
+            HistorySubjects subjects, RoomId room, HistoryPolicy policy, long first, int replicas) {
+        return subjects.applyTo(StreamConfiguration.builder(), room)
                 .name(BusSubjects.historyStream(room))
                 .retentionPolicy(RetentionPolicy.Limits)
                 .storageType(StorageType.File)
@@ -96,7 +121,7 @@ final class JetStreamHistory implements HistoryStreams {
     public Creation create(RoomId room, HistoryPolicy policy, long first, int replicas, Duration limit) {
         return retry(limit, management -> {
             try {
-                management.addStream(configuration(room, policy, first, replicas));
+                management.addStream(configuration(askNewSubjects(management), room, policy, first, replicas));
                 return Creation.EXISTS;
             } catch (JetStreamApiException e) {
                 return switch (e.getApiErrorCode()) {

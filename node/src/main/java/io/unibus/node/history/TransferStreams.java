@@ -38,10 +38,10 @@ final class TransferStreams {
     private final JetStreamHistory streams;
     private final HistoryReader reader;
 
-    TransferStreams(ConnectionSource account) {
+    /** @param subjects those of restored streams, unless a stream has {@link HistorySubjects#ONE_WAY} already */
+    TransferStreams(ConnectionSource account, HistorySubjects subjects) {
         this.account = account;
-        // Every cluster can feed these subjects. Its keeper converts them, if it can, once the room exists.
-        this.streams = new JetStreamHistory(account, () -> HistorySubjects.DIRECT, System::nanoTime);
+        this.streams = new JetStreamHistory(account, () -> subjects, System::nanoTime);
         this.reader = new HistoryReader(streams, System::nanoTime, PATIENCE);
     }
 
@@ -67,7 +67,15 @@ final class TransferStreams {
 
     /** Returns the state of a room's stream; empty if there is none. */
     Optional<State> state(RoomId room) {
-        long deadline = deadline();
+        return state(room, deadline());
+    }
+
+    /** Returns the same as {@link #state(RoomId)}, but asks only once. */
+    Optional<State> stateAtOnce(RoomId room) {
+        return state(room, System.nanoTime());
+    }
+
+    private Optional<State> state(RoomId room, long deadline) {
         while (true) {
             try {
                 StreamInfo info = account.connection()
@@ -180,10 +188,11 @@ final class TransferStreams {
     boolean restore(SnapshotHistory history, HistorySource.Messages messages, int replicas) {
         Optional<SnapshotMessage> head = messages.next();
         long first = head.map(SnapshotMessage::position).orElse(history.last() + 1);
+        HistorySubjects subjects = explaining(failureOf(history.room()), () -> streams.newSubjects(PATIENCE));
         for (int count = replicas; count > replicas / 2; count--) {
             StreamRestore restore = new StreamRestore(
                     account.connection(),
-                    streams.configuration(history.room(), history.policy(), first, count),
+                    JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count),
                     PATIENCE);
             StreamRestore.Outcome outcome =
                     explaining(failureOf(history.room()), () -> restore.run(history, head, messages));

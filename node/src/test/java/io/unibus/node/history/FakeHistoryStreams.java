@@ -24,6 +24,9 @@ final class FakeHistoryStreams implements HistoryStreams {
     /** The streams that have the subjects of 0.1. */
     final Set<String> direct = ConcurrentHashMap.newKeySet();
 
+    /** The answer of {@link #hasOneWay}. */
+    volatile boolean anyIsOneWay;
+
     /** The number of servers that can hold a replica. */
     volatile int servers = 3;
 
@@ -78,6 +81,12 @@ final class FakeHistoryStreams implements HistoryStreams {
     public void replicate(String stream, int count, Duration limit) {
         requireAnswer();
         replicas.put(stream, count);
+    }
+
+    @Override
+    public boolean hasOneWay(Duration limit) {
+        requireAnswer();
+        return anyIsOneWay;
     }
 
     @Override

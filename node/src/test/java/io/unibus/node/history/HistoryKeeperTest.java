@@ -139,6 +139,18 @@ final class HistoryKeeperTest {
     }
 
     @Test
+    void conversionGoesOnAfterTheLevelsOfNodesAreForgotten() throws Exception {
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        streams.direct.add("ROOM_a");
+        streams.anyIsOneWay = true;
+        subjects = HistorySubjects.DIRECT;
+
+        keeper.start();
+
+        await(streams.direct::isEmpty);
+    }
+
+    @Test
     void streamsOfUnknownRoomsStay() throws Exception {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
         FakeHistoryStreams same = streams;

@@ -77,11 +77,19 @@ final class BusMigration implements MessageMigration, AutoCloseable {
 
     @Override
     public void check(SnapshotSource rooms) {
+        requireNoMessageIsLost(rooms);
         transfer(rooms, "would be copied", HistoryImport::check);
     }
 
     @Override
     public void copy(SnapshotSource rooms) {
+        requireNoMessageIsLost(rooms);
+        if (!leavesHistories) {
+            transfer(rooms, "copied and compared", HistoryImport::copy);
+        }
+    }
+
+    private void requireNoMessageIsLost(SnapshotSource rooms) {
         if (!leavesHistories
                 && leavesPeersConnected()
                 && !SnapshotHistory.policiesIn(rooms).isEmpty()) {
@@ -89,9 +97,6 @@ final class BusMigration implements MessageMigration, AutoCloseable {
                     ExitCode.CONFIGURATION,
                     "the running node is older than 0.2.0 and cannot close the connections of its peers, whose last"
                             + " messages would be lost. To do: stop or upgrade it first, or give --no-histories");
-        }
-        if (!leavesHistories) {
-            transfer(rooms, "copied and compared", HistoryImport::copy);
         }
     }
 
@@ -112,7 +117,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
         if (rooms.isEmpty()) {
             report = MessageReport.NONE;
         } else if (leavesHistories) {
-            try (HistorySnapshot left = HistorySnapshot.take(this::openSource)) {
+            try (HistorySnapshot left = HistorySnapshot.take(() -> node.map(HistoryAccount::beside))) {
                 report = MessageReport.left(rooms.size(), left.count(rooms));
             }
         } else {

@@ -65,8 +65,7 @@ record MessageReport(
             parts.add(
                     messagesLeft.isPresent()
                             ? messagesLeft.getAsLong() + " messages of " + historiesLeft + " histories left out"
-                            : "the messages of " + historiesLeft
-                                    + " histories left out: the source does not show them");
+                            : "the messages of " + historiesLeft + " histories left out and not counted");
         }
         if (!parts.isEmpty()) {
             out.println(String.join(", ", parts));

@@ -7,6 +7,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.history.HistoryImport;
+import io.unibus.node.history.HistorySubjects;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
@@ -102,14 +103,16 @@ public final class StoreChoice {
     /**
      * Opens the histories that belong to the store for reading. Returns empty if there are none, as for a database outside a
      * data directory.
+     *
+     * @param mayCopy false to return empty for a stopped node, whose histories can only be read from a copy
      */
-    public Optional<HistoryAccount> openHistories() {
+    public Optional<HistoryAccount> openHistories(boolean mayCopy) {
         Optional<Path> directory = isCluster() ? Optional.empty() : dataDirOf(database());
         Optional<ControlAccount> bus = directory.isEmpty()
                 ? logInToCluster()
                 : directory.flatMap(DataDirectory::findRunning).map(StoreChoice::logIn);
         if (bus.isEmpty()) {
-            return directory.flatMap(HistoryAccount::ofCopy);
+            return mayCopy ? directory.flatMap(HistoryAccount::ofCopy) : Optional.empty();
         }
         try (ControlAccount account = bus.get()) {
             return Optional.of(HistoryAccount.beside(account));
@@ -147,7 +150,7 @@ public final class StoreChoice {
     private void withDirectory(Consumer<HistoryImport.Target> work) {
         dataDirOf(database()).ifPresent(directory -> {
             try (HistoryAccount histories = HistoryAccount.in(directory)) {
-                work.accept(new HistoryImport.Target(histories, 1, false));
+                work.accept(new HistoryImport.Target(histories, HistorySubjects.ONE_WAY, 1, false));
             }
         });
     }

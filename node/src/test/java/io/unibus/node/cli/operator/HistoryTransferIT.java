@@ -19,6 +19,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.UserRole;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -62,10 +63,15 @@ final class HistoryTransferIT {
         }
         succeed("snapshot export DIR/stopped --db DIR/old/unibus.db");
         assertThat(directory.resolve("stopped")).hasSameBinaryContentAs(directory.resolve("running"));
+        assertThat(succeed("snapshot export DIR/bare --data-dir DIR/old --no-histories"))
+                .contains("2 histories left out and not counted");
         assertThat(succeed("snapshot verify DIR/running")).contains("3 messages of 2 histories checked");
 
         assertThat(succeed("snapshot import DIR/running --data-dir DIR/new"))
                 .contains("3 messages of 2 histories copied and compared");
+        assertThat(directory.resolve("new/jetstream/jetstream/HISTORY/streams/ROOM_" + room.value() + "/meta.inf"))
+                .content(StandardCharsets.UTF_8)
+                .contains("one-way.");
 
         try (TestNode restored = start("new", DATABASE);
                 UnibusClient client = connect(restored)) {
@@ -122,6 +128,9 @@ final class HistoryTransferIT {
 
         assertThat(succeed("snapshot rescue DIR/rescued --data-dir DIR/old"))
                 .contains("1 messages of 1 histories copied");
+
+        assertThat(succeed("snapshot rescue DIR/records --data-dir DIR/old --no-histories"))
+                .contains("1 histories left out and not counted");
 
         assertThat(directory.resolve("rescued")).hasSameBinaryContentAs(directory.resolve("exported"));
         assertThat(Files.readAllLines(directory.resolve("bare"))).first().isEqualTo("{\"unibus_snapshot\":3}");
