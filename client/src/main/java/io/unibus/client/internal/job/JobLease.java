@@ -13,8 +13,11 @@ import java.util.Optional;
 final class JobLease {
     static final long NEVER = Long.MAX_VALUE;
 
-    /** The delay after a record that was not stored, or had no effect. */
+    /** The delay after a record that was not stored, and after the first that had no effect. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+    /** The limit of the delay after records without effect, which doubles since each of them takes space in the history. */
+    private static final Duration LONGEST_DELAY = Duration.ofSeconds(30);
 
     /** The states, in their order. */
     enum State {
@@ -34,6 +37,8 @@ final class JobLease {
     private long writeAt;
     private boolean isWriting;
     private long sentAt;
+    private RecordOrigin latestWhenSent;
+    private long refusalDelay = RETRY_DELAY.toNanos();
     private boolean wasRead;
 
     /** The time at which the last claim that was read had been sent. */
@@ -46,6 +51,7 @@ final class JobLease {
         this.length = job.lease.toNanos();
         this.next = claim;
         this.writeAt = now;
+        this.latestWhenSent = job.latest();
     }
 
     State state() {
@@ -78,16 +84,21 @@ final class JobLease {
         }
         isWriting = true;
         sentAt = now;
+        latestWhenSent = job.latest();
         return Optional.of(next);
     }
 
     /** @param isRead whether the ledger has passed the record; if not, it may be lost */
     void written(JobRecord record, boolean isRead, long now) {
         isWriting = false;
-        if (!isRead || record instanceof JobRecord.Done) {
+        if (isRead && !job.isOver() && job.latest().equals(latestWhenSent)) { // the readers have refused it
+            writeAt = now + refusalDelay;
+            refusalDelay = Math.min(2 * refusalDelay, LONGEST_DELAY.toNanos());
+        } else if (!isRead || record instanceof JobRecord.Done) {
             writeAt = now + RETRY_DELAY.toNanos();
         } else {
             wasRead = true;
+            refusalDelay = RETRY_DELAY.toNanos();
             begunAt = sentAt;
             writeAt = state == State.FINISHING ? now : sentAt + length / 3;
         }
