@@ -34,7 +34,7 @@ public final class RoomMessage {
 
     /**
      * Returns the permanent id of this message, which is the same when it is delivered again. At most 128 ASCII
-     * characters.
+     * characters. A dishonest member can choose the ids of another, so compare them together with {@link #sender}.
      */
     public String id() {
         // Without encryption a frame holds one message.

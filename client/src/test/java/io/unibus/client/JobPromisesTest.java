@@ -18,6 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests single faults of jobs in simulated time. Alice submits. */
 final class JobPromisesTest {
@@ -112,6 +114,67 @@ final class JobPromisesTest {
         world.start(List.of(bob));
         assertThat(jobs(bob).list()).containsExactly(job.info());
         assertThat(runs).containsExactly("bob 1", "carol 2");
+    }
+
+    @Test
+    void aMemberWithTheSessionOfAnotherNeitherDisplacesNorChangesItsJob() {
+        List.of(alice, carol).forEach(SimulatedPeer::stop);
+        carol.imitate(alice);
+        world.start(List.of(alice, carol));
+
+        JobHandle planted = jobs(carol).submit(JOB.text("planted"));
+        world.time.pass(LONG); // the history forgets the frame's id on the bus, which Alice will draw too
+        JobHandle honest = jobs(alice).submit(JOB.text("honest"));
+        work(bob, Duration.ZERO);
+
+        List<SimulatedPeer.Delivery> messages = bob.reader(room.id()).deliveries();
+        assertThat(messages.get(0).message().id())
+                .isEqualTo(messages.get(1).message().id());
+        assertThat(honest.await(LONG).text()).isEqualTo("honest");
+        assertThat(planted.await(LONG).text()).isEqualTo("planted");
+        assertThat(jobs(bob).list()).extracting(JobInfo::submitter).containsExactly(carol.endpoint(), alice.endpoint());
+    }
+
+    /** With one attempt, a claim would end the job as abandoned. With two, it would run the job again. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aResultThatWaitedForTheEndOfAnOutageCountsAlthoughOthersAreBackFirst(int attempts) {
+        work(bob, Duration.ofSeconds(10));
+        JobHandle job = jobs(alice).submit(JOB.attempts(attempts));
+        CompletableFuture<JobResult> waiting = job.result();
+        work(carol, Duration.ZERO);
+
+        world.peers.forEach(this::isolate);
+        world.time.pass(Duration.ofMinutes(2));
+        List.of(alice, carol).forEach(peer -> peer.network.heal());
+        world.time.pass(Duration.ofSeconds(30));
+        bob.network.heal();
+
+        assertThat(job.await(LONG).worker()).isEqualTo(bob.endpoint());
+        assertThat(waiting).isNotCompletedExceptionally();
+        assertThat(runs).containsExactly("bob 1");
+    }
+
+    @Test
+    void aWorkerThatBeginsDuringAnOutageTakesOverOneLeaseAfterIt() {
+        work(bob, Duration.ofHours(1));
+        JobHandle job = jobs(alice).submit(JOB);
+        world.time.pass(MOMENT);
+        bob.kill();
+        isolate(carol);
+        work(carol, Duration.ZERO);
+        world.time.pass(Duration.ofMinutes(2));
+
+        carol.network.heal();
+
+        assertFails(CallException.DEADLINE, job, Duration.ofSeconds(59));
+        assertThat(job.await(Duration.ofSeconds(30)).worker()).isEqualTo(carol.endpoint());
+    }
+
+    private void isolate(SimulatedPeer peer) {
+        peer.network.reachesBus = false;
+        world.cut(peer);
+        world.time.pass(Duration.ofMillis(20));
     }
 
     @Test

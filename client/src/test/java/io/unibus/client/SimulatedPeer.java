@@ -73,10 +73,12 @@ final class SimulatedPeer {
     private SimulatedProcess process;
     private Optional<UnibusClient> client = Optional.empty();
     private int runs;
+    private int seed;
     private boolean rekeysManually;
 
     SimulatedPeer(String name, Identity identity, SimulatedTime time, SimulatedNode node) {
         this.name = name;
+        this.seed = name.hashCode();
         this.identity = identity;
         this.time = time;
         this.node = node;
@@ -122,6 +124,11 @@ final class SimulatedPeer {
         rekeysManually = true;
     }
 
+    /** Has the runs from now on draw the random bytes of another peer, and so choose its sessions. */
+    void imitate(SimulatedPeer other) {
+        seed = other.seed;
+    }
+
     /** Returns the operations on rooms, as a command with the same state directory has them. */
     Rooms rooms() {
         return new Rooms(node.client(endpoint(), network), identity, state.pins());
@@ -159,7 +166,7 @@ final class SimulatedPeer {
         process = newProcess();
         UnibusClientBuilder builder = UnibusClient.builder(SimulatedNode.URL)
                 .listener(new Recorder())
-                .random(new SeededRandom(((long) name.hashCode() << Integer.SIZE) + runs));
+                .random(new SeededRandom(((long) seed << Integer.SIZE) + runs));
         UnibusClient started = (rekeysManually ? builder.manualRekeys() : builder)
                 .connect(
                         identity,

@@ -8,13 +8,22 @@ import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.impl.Headers;
 import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobRequest;
 import io.unibus.node.TestNode;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.frame.EpochFrameKey;
+import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.protocol.frame.FrameSealer;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.message.JobRecord;
+import io.unibus.protocol.message.JobRecordCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,12 +33,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -100,6 +111,56 @@ final class EvilHistoryIT {
         bob.awaitShown("stored all the same");
         assertThat(bob.shown()).containsExactly("genuine", "stored all the same");
         assertThat(bob.refused()).containsExactly(FrameRefusal.MALFORMED);
+    }
+
+    @Test
+    @Threat("choose a colleague's session, to displace or change its job or result")
+    void aJobUnderTheMessageIdOfAnotherIsAJobOfItsOwn() throws Exception {
+        Identity mallory = scene.mallory.identity();
+        ChainState state = scene.state();
+        FrameMessage planted = JobRecordCodec.encode(new JobRecord.Job(
+                1, "echo", Duration.ofMinutes(1), 1, Optional.empty(), MessageType.TEXT, "evil".getBytes(US_ASCII)));
+        AtomicBoolean taken = new AtomicBoolean();
+        try (EpochFrameKey key = scene.key(mallory, state.epoch())) {
+            bus.fromClients(packet -> {
+                if (!packet.subject().equals(written) || taken.getAndSet(true)) {
+                    return List.of(packet);
+                }
+                try (FrameSealer sealer = key.newSealer(mallory.endpoint(), mallory::sign, sessionOf(packet.data()))) {
+                    // This takes the bus's id of Bob's first frame, so his job follows as number 2.
+                    var unused = sealer.seal(List.of(planted), Instant.now(), state);
+                    byte[] frame =
+                            sealer.seal(List.of(planted), Instant.now(), state).array();
+                    return List.of(packet.withData(frame), packet);
+                }
+            });
+
+            JobHandle job = scene.victim.jobs().submit(JobRequest.to("echo").text("honest"));
+            scene.room.jobs().work("echo", incoming -> incoming.reply(incoming.text()));
+
+            assertThat(job.await(Duration.ofSeconds(20)).text()).isEqualTo("honest");
+            assertThat(scene.room.jobs().list())
+                    .extracting(JobInfo::id)
+                    .containsExactly(
+                            job.id()
+                                    .replace(
+                                            bob.endpoint().nkey(),
+                                            mallory.endpoint().nkey()),
+                            job.id());
+        }
+    }
+
+    /** Returns a source of "random" bytes that makes a sealer choose the session of a frame. */
+    private static SecureRandom sessionOf(byte[] frame) {
+        return new SecureRandom() {
+            private static final long serialVersionUID = 1L;
+            private static final int SESSION_OFFSET = 42;
+
+            @Override
+            public void nextBytes(byte[] bytes) {
+                System.arraycopy(frame, SESSION_OFFSET, bytes, 0, bytes.length);
+            }
+        };
     }
 
     @Test

@@ -15,7 +15,7 @@ public sealed interface JobRecord {
     /** The maximum size of a job's content and of its result, which leaves space for the other fields in a message. */
     int MAX_CONTENT_BYTES = 896 * 1024;
 
-    /** A job. Its id is that of its message. */
+    /** A job. Its id, like that of each record, consists of its sender and its message's id. */
     record Job(
             long ticket,
             String service,

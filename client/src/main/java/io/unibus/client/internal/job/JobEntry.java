@@ -122,9 +122,9 @@ final class JobEntry {
         return latest;
     }
 
-    /** Returns the time from which on this client may claim it. */
-    long freeAt() {
-        return holder.isEmpty() ? latestReadAt : latestReadAt + lease.toNanos();
+    /** Returns the time from which on this client may claim it. Only a silence since {@code listeningSince} is the holder's. */
+    long freeAt(long listeningSince) {
+        return holder.isEmpty() ? latestReadAt : Math.max(latestReadAt, listeningSince) + lease.toNanos();
     }
 
     JobInfo info() {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -32,6 +33,7 @@ final class JobWorkers {
      * The parts that workers need.
      *
      * @param clock returns nanoseconds that are not negative
+     * @param listeningSince returns the time since which the history is followed without an outage; empty during one
      * @param isAwaited tells whether the program waits for the result of a job
      * @param onFailure receives a failure that must end the room
      */
@@ -41,6 +43,7 @@ final class JobWorkers {
             Endpoint self,
             ClientRuntime runtime,
             LongSupplier clock,
+            Supplier<OptionalLong> listeningSince,
             Supplier<RoomCalls> presence,
             Predicate<JobEntry> isAwaited,
             Consumer<Throwable> onHandlerFailed,
@@ -145,8 +148,10 @@ final class JobWorkers {
             long now = parts.clock().getAsLong();
             List.copyOf(attempts.values()).forEach(attempt -> update(attempt, now));
             if (ledger.isCurrent() && !isLeaving) {
-                services.values().forEach(service -> fill(service, present, now));
-                endAbandoned(now);
+                parts.listeningSince().get().ifPresent(since -> {
+                    services.values().forEach(service -> fill(service, present, since, now));
+                    endAbandoned(since, now);
+                });
             }
             for (Attempt attempt : attempts.values()) {
                 attempt.lease.takeDue(now).ifPresent(record -> writes.add(() -> write(attempt.lease, record)));
@@ -168,7 +173,7 @@ final class JobWorkers {
     }
 
     /** Claims as many jobs as a service has places for, first those whose turn came first. */
-    private void fill(Service service, List<InstanceInfo> present, long now) {
+    private void fill(Service service, List<InstanceInfo> present, long listeningSince, long now) {
         long places = service.offer.concurrency()
                 - attempts.values().stream()
                         .filter(attempt -> attempt.isOf(service) && attempt.takesPlace())
@@ -181,11 +186,12 @@ final class JobWorkers {
         int free = 0;
         for (JobEntry job : ledger.open(service.offer.name())) {
             if (service.takes(job) && !job.hasNoAttemptLeft() && !attempts.containsKey(job)) {
-                long dueAt = job.freeAt() + ranks.delay(job);
+                long freeAt = job.freeAt(listeningSince);
+                long dueAt = freeAt + ranks.delay(job);
                 if (isDue(dueAt, now)) {
                     due.add(new Candidate(job, dueAt));
                 }
-                if (job.freeAt() <= now && ++free >= places + CHOICE) {
+                if (freeAt <= now && ++free >= places + CHOICE) {
                     break;
                 }
             }
@@ -197,12 +203,12 @@ final class JobWorkers {
     }
 
     /** Ends the jobs whose last worker is lost. Who waits for one does so too, since no worker may be left. */
-    private void endAbandoned(long now) {
+    private void endAbandoned(long listeningSince, long now) {
         for (JobEntry job : ledger.inLastAttempt()) {
             Service service = services.get(job.service);
             boolean cares =
                     (service != null && service.takes(job)) || parts.isAwaited().test(job);
-            if (cares && !attempts.containsKey(job) && isDue(job.freeAt(), now)) {
+            if (cares && !attempts.containsKey(job) && isDue(job.freeAt(listeningSince), now)) {
                 claim(job, Optional.empty(), now);
             }
         }

@@ -10,18 +10,19 @@ import java.util.Optional;
 /**
  * The place and the sender of a record in the history.
  *
- * @param id the id of its message
+ * @param id its sender and the id of its message, which alone is not unique: a member can choose the session of another
  * @param link the number of the link that its frame names
  */
 record RecordOrigin(
         String id, MessagePosition position, long link, Endpoint sender, Optional<MemberName> name, Instant sentAt) {
     static RecordOrigin of(DecodedMessage message) {
         DecodedMessage.Origin frame = message.origin();
+        Endpoint sender = frame.sender().orElseThrow();
         return new RecordOrigin(
-                frame.frameId() + "-" + message.index(),
+                sender.nkey() + "-" + frame.frameId() + "-" + message.index(),
                 message.position(),
                 frame.link(),
-                frame.sender().orElseThrow(),
+                sender,
                 frame.senderName(),
                 frame.sentAt());
     }

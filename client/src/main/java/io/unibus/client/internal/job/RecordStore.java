@@ -35,7 +35,7 @@ final class RecordStore {
     private final Function<FrameMessage, CompletableFuture<Receipt>> publisher;
     private final ClientRuntime runtime;
     private final SecureRandom random;
-    private final Map<String, Kept> kept = new LinkedHashMap<>();
+    private final Map<RecordOrigin, Kept> kept = new LinkedHashMap<>();
     private int keptBytes;
 
     RecordStore(
@@ -78,7 +78,7 @@ final class RecordStore {
     /** Keeps a record of about that many bytes, in place of the oldest ones. */
     synchronized void keep(RecordOrigin origin, JobRecord record, int length) {
         Kept entry = new Kept(record, length + RECORD_OVERHEAD);
-        if (kept.putIfAbsent(origin.id(), entry) == null) {
+        if (kept.putIfAbsent(origin, entry) == null) {
             keptBytes += entry.size();
         }
         for (Iterator<Kept> oldest = kept.values().iterator(); keptBytes > MOST_KEPT_BYTES; oldest.remove()) {
@@ -107,13 +107,12 @@ final class RecordStore {
     }
 
     private synchronized Optional<JobRecord> findKept(RecordOrigin origin) {
-        return Optional.ofNullable(kept.get(origin.id())).map(Kept::record);
+        return Optional.ofNullable(kept.get(origin)).map(Kept::record);
     }
 
     private Optional<JobRecord> fetch(RecordOrigin origin) {
         return history.readAgain(origin.position().position()).stream()
-                .filter(message -> message.origin().sender().equals(Optional.of(origin.sender()))
-                        && RecordOrigin.of(message).id().equals(origin.id()))
+                .filter(message -> RecordOrigin.of(message).id().equals(origin.id()))
                 .findFirst()
                 .flatMap(RecordStore::decode);
     }

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -83,6 +84,7 @@ public final class RoomJobs implements JobQueue {
                 parts.signer().endpoint(),
                 parts.runtime(),
                 this::now,
+                this::listeningSince,
                 parts.presence(),
                 results::isAwaited,
                 parts.onHandlerFailed(),
@@ -117,6 +119,11 @@ public final class RoomJobs implements JobQueue {
 
     private long now() {
         return parts.runtime().nanoTime() - begunAt;
+    }
+
+    private OptionalLong listeningSince() {
+        OptionalLong since = history.liveSince();
+        return since.isPresent() ? OptionalLong.of(since.getAsLong() - begunAt) : since;
     }
 
     private void ended(JobEntry job) {

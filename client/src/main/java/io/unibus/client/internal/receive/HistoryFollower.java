@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -73,7 +74,8 @@ public final class HistoryFollower {
     /** The check before which the history may be another than the one that was read. */
     private long checkNeeded = 1;
 
-    private boolean isBetweenLinks;
+    private boolean isBetweenLinks = true;
+    private OptionalLong liveSince = OptionalLong.empty();
     private Optional<ClientException> closed = Optional.empty();
 
     /** Used only by the task, as is the next field. */
@@ -109,6 +111,7 @@ public final class HistoryFollower {
     /** Handles the loss of the link, after which the history may be a restored one. */
     public synchronized void disconnected() {
         isBetweenLinks = true;
+        liveSince = OptionalLong.empty();
         dropDelivered(Long.MAX_VALUE);
     }
 
@@ -116,9 +119,22 @@ public final class HistoryFollower {
     public void granted() {
         synchronized (this) {
             isBetweenLinks = false;
-            checkNeeded = ++checkAsked;
+            doubt();
         }
         task.request();
+    }
+
+    private synchronized void doubt() {
+        checkNeeded = ++checkAsked;
+        liveSince = OptionalLong.empty();
+    }
+
+    /**
+     * Returns the nano time at which the end of the history was first reached on the present link; empty without a link, and until
+     * then. It is set before the reader hears of that end.
+     */
+    public synchronized OptionalLong liveSince() {
+        return liveSince;
     }
 
     /** Has a node asked where the history begins and ends, and everything read up to there. Never blocks. */
@@ -234,6 +250,11 @@ public final class HistoryFollower {
         }
         lateAnswers = 0;
         reader.expired(reading.beginning());
+        synchronized (this) {
+            if (liveSince.isEmpty() && !isBetweenLinks && check >= checkNeeded) {
+                liveSince = OptionalLong.of(runtime.nanoTime());
+            }
+        }
         reader.reachedEnd();
         synchronized (this) {
             checkMade = check;
@@ -254,7 +275,7 @@ public final class HistoryFollower {
             cursor = Optional.empty();
             synchronized (this) {
                 dropDelivered(Long.MAX_VALUE);
-                checkNeeded = ++checkAsked;
+                doubt();
             }
             reader.wentBack();
         }

@@ -147,6 +147,9 @@ public final class RoomLane implements GrantedSubject {
     /** Passes the frames and links of this lane to a follower. */
     void attach(HistoryFollower follower) {
         followers.add(follower);
+        if (grantedOn.get() != null) {
+            follower.granted();
+        }
     }
 
     LaneReports reports() {
@@ -228,6 +231,7 @@ public final class RoomLane implements GrantedSubject {
     @Override
     public void denied() {
         grantedOn.set(null);
+        followers.forEach(HistoryFollower::disconnected);
     }
 
     @Override
