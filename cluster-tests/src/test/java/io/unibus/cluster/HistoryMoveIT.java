@@ -56,7 +56,9 @@ final class HistoryMoveIT {
         String file = scenario.directory("backup.unibus").toString();
         List<Integer> beforeExport;
         try (UnibusClient client = fill(old.awaitReady().http())) {
-            rooms.forEach(room -> room.sendUntil(client, Integer.MAX_VALUE));
+            for (Conversation room : rooms) {
+                var unused = room.sendUntil(client, Integer.MAX_VALUE);
+            }
             beforeExport = receipts();
             succeed(
                     "snapshot",
