@@ -38,6 +38,7 @@ import java.util.stream.Collectors;
  */
 final class FakeRoutes {
     private final Map<RoomId, FakeRoom> rooms = new ConcurrentHashMap<>();
+    private final Set<RoomId> tombstones = ConcurrentHashMap.newKeySet();
 
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Request(String method, List<String> path, String query, Endpoint caller, byte[] body) {
@@ -94,12 +95,17 @@ final class FakeRoutes {
         if (request.path().size() == 3 && request.path().get(0).equals("members")) {
             return Answer.json(200, JsonWriter.array(roomsOf(request.caller()), MemberRoom::writeFields));
         }
-        FakeRoom room = rooms.get(new RoomId(request.path().get(1)));
+        RoomId id = new RoomId(request.path().get(1));
+        if (tombstones.contains(id)) {
+            return Answer.problem(404, "room-deleted");
+        }
+        FakeRoom room = rooms.get(id);
         if (room == null || room.member(request.caller()).isEmpty()) {
             return Answer.problem(404, "room-not-found");
         }
         if (request.method().equals("DELETE") && request.path().size() == 2) {
             rooms.remove(room.id);
+            tombstones.add(room.id);
             return new Answer(204, "text/plain", new byte[0]);
         }
         return answer(room, request);

@@ -193,7 +193,9 @@ public final class ClientEngine {
             rooms.forEach(room -> room.jobsIfBegun().ifPresent(RoomJobs::leave));
             waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), DRAIN_LIMIT);
             interrupted |= Thread.interrupted();
+            long farewellBegan = runtime.nanoTime();
             sayFarewell(callsOf(rooms));
+            Duration left = END_LIMIT.minusNanos(runtime.nanoTime() - farewellBegan);
             interrupted |= Thread.interrupted();
             session.close();
             rooms.forEach(room -> room.close(new ClientClosedException("the client was closed")));
@@ -201,7 +203,7 @@ public final class ClientEngine {
             waitQuietly(
                     () -> sender.isClosed()
                             && areAll(rooms, lane -> !lane.inbox().isRunning()),
-                    END_LIMIT.minus(FAREWELL_LIMIT));
+                    left);
             interrupted |= Thread.interrupted();
             runtime.shutDown(END_LIMIT);
             interrupted |= Thread.interrupted();
