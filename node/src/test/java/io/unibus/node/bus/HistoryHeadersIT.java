@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dunibus.seed=N} repeats a run, and {@code -Dunibus.header.blocks=N} makes it longer.
  */
 @Timeout(600)
+@Tag("long")
 final class HistoryHeadersIT {
     private static final int RANDOM_BLOCKS = Integer.getInteger("unibus.header.blocks", 200);
     private static final RoomPolicy KEPT =

@@ -32,12 +32,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests connections that name their rooms, on a node with bus-auth {@code enforce}. */
 @Timeout(60)
+@Tag("long")
 final class NamedRoomsIT {
     private static final SecureRandom random = new SecureRandom();
     private static final Duration SOON = Duration.ofSeconds(20);
