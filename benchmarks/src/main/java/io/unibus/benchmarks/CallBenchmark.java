@@ -5,6 +5,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobQueue;
 import io.unibus.protocol.frame.MessageType;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -214,9 +216,18 @@ final class CallBenchmark {
                         .connect());
             }
             BusRoom room = clients.get(0).createRoom();
-            clients.forEach(client -> client.room(room.id()).serve("idle", call -> {}));
-            if (room.present().size() < INSTANCES) {
-                throw new IllegalStateException("not all instances are present");
+            CountDownLatch unseen = new CountDownLatch(INSTANCES * INSTANCES);
+            for (UnibusClient client : clients) {
+                BusRoom joined = client.room(room.id());
+                joined.serve("idle", call -> {});
+                joined.onPresence(event -> {
+                    if (event.kind() == PresenceEvent.Kind.CAME) {
+                        unseen.countDown();
+                    }
+                });
+            }
+            if (!unseen.await(2 * MessagePath.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IllegalStateException("not all instances have seen each other");
             }
             Thread.sleep(IDLE_TIME.dividedBy(4).toMillis());
             Duration before = processorTime();
