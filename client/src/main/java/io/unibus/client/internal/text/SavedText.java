@@ -1,0 +1,84 @@
+package io.unibus.client.internal.text;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/**
+ * Turns a small file into text, whichever editor saved it: UTF-8 or UTF-16, with or without a byte order mark, with
+ * any line ends. Bytes of another encoding become {@link #UNREADABLE}, so they do no harm in a comment.
+ */
+public final class SavedText {
+    /** Stands for bytes that are not valid in the file's encoding. */
+    public static final char UNREADABLE = '\ufffd';
+
+    /** Files that were joined have a mark at the start of each part. */
+    private static final Pattern MARK = Pattern.compile("(?md)^\ufeff+");
+
+    /** Spaces that come along, unseen, with text that is copied from a web page or a mail. */
+    private static final String PASTED_SPACES = "\u00a0\u202f\u200b\u2060\ufeff";
+
+    private SavedText() {}
+
+    /** Reads a file or a pipe, as {@link #decode} does its bytes. */
+    public static String read(Path file, int mostBytes) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return decode(in.readNBytes(mostBytes + 1), mostBytes);
+        }
+    }
+
+    /**
+     * Returns the text, with {@code \n} as its only line end, and overwrites the bytes, which may be a secret.
+     *
+     * @throws UnclearTextException when there are more than {@code mostBytes}
+     */
+    public static String decode(byte[] content, int mostBytes) throws UnclearTextException {
+        try {
+            if (content.length > mostBytes) {
+                throw new UnclearTextException("it is too long: more than " + mostBytes + " bytes");
+            }
+            String text = new String(content, encodingOf(content));
+            return MARK.matcher(text.replace("\r\n", "\n").replace('\r', '\n')).replaceAll("");
+        } finally {
+            Arrays.fill(content, (byte) 0);
+        }
+    }
+
+    /** Returns the text without the spaces around it, including those that {@link String#strip} leaves. */
+    public static String strip(String text) {
+        int from = 0;
+        int to = text.length();
+        while (from < to && isSpace(text.charAt(from))) {
+            from++;
+        }
+        while (from < to && isSpace(text.charAt(to - 1))) {
+            to--;
+        }
+        return text.substring(from, to);
+    }
+
+    static boolean isSpace(char c) {
+        return Character.isWhitespace(c) || PASTED_SPACES.indexOf(c) >= 0;
+    }
+
+    /** Without a mark, UTF-16 shows in the first character, which is ASCII in all these files. */
+    private static Charset encodingOf(byte[] content) {
+        if (content.length < 2) {
+            return StandardCharsets.UTF_8;
+        }
+        int first = content[0] & 0xff;
+        int second = content[1] & 0xff;
+        if ((first == 0xff && second == 0xfe) || (first != 0 && second == 0)) {
+            return StandardCharsets.UTF_16LE;
+        }
+        if ((first == 0xfe && second == 0xff) || (first == 0 && second != 0)) {
+            return StandardCharsets.UTF_16BE;
+        }
+        return StandardCharsets.UTF_8;
+    }
+}

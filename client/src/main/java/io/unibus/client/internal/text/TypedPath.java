@@ -1,0 +1,36 @@
+package io.unibus.client.internal.text;
+
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** Reads a path that was typed as for a shell, in a place where no shell expands it. */
+public final class TypedPath {
+    private static final Pattern HOME = Pattern.compile("(?s)(?:~|\\$HOME|\\$\\{HOME})(/.*)?");
+    private static final Pattern FOR_A_SHELL = Pattern.compile("^~|(^|/)\\$[{(A-Z_]");
+
+    private TypedPath() {}
+
+    /**
+     * Replaces a leading {@code ~} or {@code $HOME} by the home directory.
+     *
+     * @param environment has {@code HOME}; without it, the home directory of the account applies
+     * @throws UnclearTextException for {@code ~user} and other variables, or when there is no home directory
+     */
+    public static String expand(String path, Map<String, String> environment) throws UnclearTextException {
+        boolean isInHome = HOME.matcher(path).matches();
+        String rest = isInHome ? path.replaceFirst("^[^/]*", "") : path;
+        if (FOR_A_SHELL.matcher(rest).find()) {
+            throw new UnclearTextException("only ~/ and $HOME/ are expanded, at the start: write the whole path");
+        }
+        return isInHome ? home(environment) + rest : path;
+    }
+
+    private static String home(Map<String, String> environment) throws UnclearTextException {
+        String variable = environment.getOrDefault("HOME", "");
+        String home = variable.isEmpty() ? System.getProperty("user.home", "") : variable;
+        if (home.isEmpty() || home.equals("?")) { // the JVM's word for an account without an entry
+            throw new UnclearTextException("this user has no home directory: write the whole path");
+        }
+        return home;
+    }
+}
