@@ -9,5 +9,6 @@ module io.unibus.protocol {
     exports io.unibus.protocol;
     exports io.unibus.protocol.chain;
     exports io.unibus.protocol.frame;
+    exports io.unibus.protocol.invitation;
     exports io.unibus.protocol.message;
 }

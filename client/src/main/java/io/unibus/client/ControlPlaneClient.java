@@ -26,6 +26,11 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.User;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.InvitationProof;
+import io.unibus.protocol.invitation.InvitationTerms;
+import io.unibus.protocol.invitation.RedeemAnswer;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -265,6 +270,43 @@ public final class ControlPlaneClient {
     /** Revokes a user, permanently. For admins; fails with {@code last-admin} for the last admin. */
     public User revokeUser(Endpoint endpoint) {
         return one(http.post("/users/" + endpoint + "/revoke"), User::fromJson);
+    }
+
+    /**
+     * Registers an invitation; harmless to repeat. For owners of its room, and for admins if it has a handle, the role
+     * admin or no room. Fails with {@code handle-taken} when a user has the handle.
+     */
+    public RegisteredInvitation registerInvitation(InvitationTerms terms) {
+        return one(http.post("/invitations", JsonWriter.object(terms::writeFields)), RegisteredInvitation::fromJson);
+    }
+
+    /** Returns the caller's invitations, ordered by id; to an admin, those of everybody. */
+    public List<RegisteredInvitation> invitations() {
+        return list("/invitations", IN_PAGES, RegisteredInvitation::fromJson);
+    }
+
+    /** Returns an invitation. For its inviter and admins; fails with {@code invitation-unknown} for others. */
+    public RegisteredInvitation invitation(InvitationId id) {
+        return one(http.get("/invitations/" + id), RegisteredInvitation::fromJson);
+    }
+
+    /** Revokes an invitation, permanently; who has joined by it stays. For its inviter and admins. */
+    public RegisteredInvitation revokeInvitation(InvitationId id) {
+        return one(http.post("/invitations/" + id + "/revoke"), RegisteredInvitation::fromJson);
+    }
+
+    /** Ends an invitation like {@link #revokeInvitation}, but joiners are told {@code invitation-void}. */
+    public RegisteredInvitation voidInvitation(InvitationId id) {
+        return one(http.post("/invitations/" + id + "/void"), RegisteredInvitation::fromJson);
+    }
+
+    /**
+     * Uses an invitation for the caller, who need not be on the allowlist; harmless to repeat. Fails with {@code
+     * invitation-unknown}, {@code -expired}, {@code -used}, {@code -revoked}, {@code -void} or {@code -for-users}.
+     */
+    public RedeemAnswer redeemInvitation(InvitationId id, InvitationProof proof) {
+        byte[] body = JsonWriter.object(proof::writeFields);
+        return one(http.post("/invitations/" + id + "/redeem", body), RedeemAnswer::fromJson);
     }
 
     /**

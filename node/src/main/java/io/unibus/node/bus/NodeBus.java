@@ -368,7 +368,8 @@ public final class NodeBus implements AutoCloseable {
 
     private TlsPair issue(ClusterKey key, Collection<String> hosts) {
         ClusterAuthority.Leaf leaf = ClusterAuthority.of(key).issue(config.name(), hosts, random);
-        return TlsPair.of(leaf.certificatePem(), leaf.keyPem());
+        // with the authority, of which a joiner knows only the digest
+        return TlsPair.of(leaf.certificatePem() + leaf.authorityPem(), leaf.keyPem());
     }
 
     private static ClientTls clientTls(TlsPair pair) {
