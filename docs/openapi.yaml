@@ -29,9 +29,13 @@ info:
     texts of `title` and `detail` are for people and may change. If a caller may not read a resource, the answer is the same as
     if it did not exist (404). The answer to an unknown path is 404 `no-such-route`, to a method that the path does not
     support 405 `method-not-allowed` with `Allow`. Every path that supports `GET` also supports `HEAD`. For other errors of
-    the HTTP layer, the code is `http-` and the status.
+    the HTTP layer, the code is `http-` and the status: `http-400` for a head that cannot be read (a wrong percent-encoding, a malformed
+    field, no `Host`) or an ambiguous length (two lengths, a `Transfer-Encoding` other than `chunked`, chunks with extensions or
+    trailers), `http-505` for another version than HTTP/1.1 and HTTP/1.0. After these, and after any answer to a request that is
+    still incomplete, the node closes the connection.
 
-    **Retries.** 503 with `store-unavailable`, `quorum-unconfirmed`, `busy` or `not-ready` means that nothing was written: try again after the
+    **Retries.** 503 with `store-unavailable`, `quorum-unconfirmed`, `history-unavailable`, `node-restarted`, `busy` or `not-ready`
+    means that nothing was written: try again after the
     seconds in `Retry-After`, and sign each attempt anew. 503 `store-migrated` means that nothing was written, and that this node accepts no more writes:
     the control plane was migrated to a cluster, so use its nodes. 503 `outcome-unknown` means that the write may or may not have
     happened: read before you retry.

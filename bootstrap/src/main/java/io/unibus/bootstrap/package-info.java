@@ -2,6 +2,16 @@
  * Opens the replicated store on a cluster: decides which nodes may join with the data that they have, and creates the
  * buckets within a time limit. {@code io.unibus.bootstrap.health} monitors the cluster from then on. A peer is another
  * node here, not a client of the bus.
+ *
+ * <p>The rules for joining:
+ *
+ * <ul>
+ *   <li>a node that has served joins when a majority runs with its data;
+ *   <li>an empty node joins a cluster that has just written to every bucket without it;
+ *   <li>a cluster is created when all nodes were heard and none has served, or with {@code --new-cluster};
+ *   <li>a node exits and changes nothing if empty nodes outnumber it, or the majority lacks its last recorded write;
+ *   <li>before there is a quorum, only as many older disks join as the newest need for a majority.
+ * </ul>
  */
 @NullMarked
 package io.unibus.bootstrap;

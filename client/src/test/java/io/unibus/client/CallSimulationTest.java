@@ -9,7 +9,14 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Calls and presence keep their promises under the random faults of {@link CallScenario}. */
+/**
+ * Calls and presence keep their promises under the random faults of {@link CallScenario}.
+ *
+ * <p>Long variant: {@code -Dunibus.call.seeds=10000} (calls and presence under simulated faults).
+ *
+ * <p>Handlers block on {@code SimulatedThreads}, of which one runs at a time. Keep each fault that it finds as a
+ * scenario in {@code CallPromisesTest}.
+ */
 final class CallSimulationTest {
     private static final long FIRST_SEED = Long.getLong("unibus.seed", 1);
     private static final int SEEDS =

@@ -9,7 +9,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Real clients keep their promises under the random faults of {@link RandomScenario}, as {@link PromiseJudge} states them. */
+/**
+ * Real clients keep their promises under the random faults of {@link RandomScenario}, as {@link PromiseJudge} states
+ * them.
+ *
+ * <p>Long variant: {@code -Dunibus.simulation.seeds=100000} (more seeds).
+ *
+ * <p>It runs three real clients on one thread, with a simulated node, network and clock. Each of its 200 seeds (1,000
+ * with {@code -Plong}) chooses a room, messages and faults: pauses, cuts, lost and repeated frames and hints, failed
+ * requests, rekeys, removals, expiry, restores, restarts and wrong clocks. {@code PromiseJudge} then compares what the
+ * clients sent, got and were told with what was stored. {@code -Dunibus.seed=N} repeats one seed exactly, and prints
+ * its events if it fails. Keep each fault that it finds as a scenario in {@code ClientPromisesTest}.
+ */
 final class ClientSimulationTest {
     private static final long FIRST_SEED = Long.getLong("unibus.seed", 1);
     private static final int SEEDS =

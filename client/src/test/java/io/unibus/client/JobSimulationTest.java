@@ -9,7 +9,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Jobs keep their promises under the random faults of {@link JobScenario}. */
+/**
+ * Jobs keep their promises under the random faults of {@link JobScenario}.
+ *
+ * <p>Long variant: {@code -Dunibus.job.seeds=10000} (jobs under simulated faults).
+ */
 final class JobSimulationTest {
     private static final long FIRST_SEED = Long.getLong("unibus.seed", 1);
     private static final int SEEDS =

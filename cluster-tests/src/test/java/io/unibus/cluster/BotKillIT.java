@@ -29,7 +29,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A bot that handles a hundred messages a second is killed again and again, and misses none. */
+/**
+ * A bot that handles a hundred messages a second is killed again and again, and misses none.
+ *
+ * <p>Long variant: {@code -Dunibus.bot.kills=50} (a bot with a saved position is killed).
+ */
 @Tag("long")
 @Tag("alone")
 final class BotKillIT {

@@ -18,6 +18,17 @@ import org.opentest4j.TestAbortedException;
 /**
  * Tests a cluster with clients of all kinds under random faults of one or two nodes at a time, with healing in between.
  * Takes half a minute by default, and longer with {@code -Dunibus.chaos.minutes}.
+ *
+ * <p>Long variant: {@code -Dunibus.chaos.minutes=60} {@code -Dunibus.pause.millis=10} (random faults under clients that
+ * hardly pause).
+ *
+ * <p>Long variant: {@code -Dunibus.chaos.minutes=6} {@code -Dunibus.chaos.kinds=PAUSE_LEADER} {@code -Dunibus.seed=303}
+ * (a deposed leader refuses writes that the real one accepts).
+ *
+ * <p>The random faults include: an old copy of a disk is put back, nobody reads a log, a clock is an hour ahead
+ * ({@code faketime}, if it is installed), a node can receive but not send, and a narrow link delays or loses packets.
+ * Every fourth fault is {@code PAUSE_LEADER}: the server that leads a bucket is paused until the others have elected
+ * another, and then answers from its stale state, while pairs of clients race to rekey.
  */
 @Tag("long")
 @Tag("alone")

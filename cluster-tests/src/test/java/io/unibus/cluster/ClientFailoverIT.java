@@ -35,7 +35,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Peers on three nodes speak in a room with history while one of their nodes dies, and go on. */
+/**
+ * Peers on three nodes speak in a room with history while one of their nodes dies, and go on.
+ *
+ * <p>Long variant: {@code -Dunibus.failovers=20} (nodes die under a room with history).
+ */
 @Tag("long")
 @Tag("alone")
 final class ClientFailoverIT {

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Clients of three nodes with bus-auth enforce: jnats and nats.js with their defaults, and the client library. After the loss of a quorum,
  * or of a node that hangs, all of them are connected again without being restarted.
+ *
+ * <p>Long variant: {@code -Dunibus.quorum.seconds=30} (decisions and clients without a quorum).
  */
 @Tag("exhaustive")
 @Tag("alone")

@@ -18,7 +18,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that three nodes find each other, in whatever order they start and whatever data they have. */
+/**
+ * Tests that three nodes find each other, in whatever order they start and whatever data they have.
+ *
+ * <p>Long variant: {@code -Dunibus.rounds=6} {@code -Dunibus.late.seconds=60} (every order of start; a late node).
+ */
 @Tag("long")
 final class ClusterFormationIT {
     private static final List<List<Integer>> ORDERS = List.of(

@@ -13,7 +13,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Many clients change the same rooms at once. */
+/**
+ * Many clients change the same rooms at once.
+ *
+ * <p>Long variant: {@code -Dunibus.load.seconds=60} (32 clients at once).
+ */
 final class ConcurrentClientsIT {
     private static final int CLIENTS = 32;
 

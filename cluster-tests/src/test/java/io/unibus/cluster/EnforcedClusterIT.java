@@ -32,6 +32,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Tests how soon revocations, grants and the loss of a quorum take effect on the bus, on every node of three with
  * bus-auth {@code enforce}.
+ *
+ * <p>Long variant: {@code -Dunibus.revocations=50} {@code -Dunibus.crowd=1000} (revocations and grants beside other
+ * connections).
  */
 @Tag("long")
 @Tag("alone")

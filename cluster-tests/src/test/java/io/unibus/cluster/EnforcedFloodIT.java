@@ -17,6 +17,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Tests that refused logins and forbidden messages, as many as clients can send, neither fill the log of a node with
  * bus-auth {@code enforce} nor stop its peers.
+ *
+ * <p>Long variant: {@code -Dunibus.refused.logins=10000} (refused logins and forbidden messages).
  */
 @Tag("long")
 final class EnforcedFloodIT {

@@ -5,7 +5,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** A kind of fault of a node or of its host, which can cause it and undo it. */
+/**
+ * A kind of fault of a node or of its host, which can cause it and undo it.
+ *
+ * <p>A new fault is a constant here, with a case in {@code strike} and in {@code undo}; {@code hold} gives its duration
+ * and {@code share} its weight. Check {@code ChaosIT#victims}, {@code sparesData} and {@code isOfNetwork}, and the
+ * lists {@code LEAVES_SERVERS} and {@code CUTS_OFF} of {@code FaultRound}: a wrong entry makes the {@code Judge} report
+ * false violations. Announce its log errors with {@code Scenario#expectError}. {@code -Dunibus.chaos.kinds=KIND} runs
+ * it alone. A fault for one test needs no {@code FaultKind}: {@code Scenario} starts nodes, {@code ClusterNode} kills,
+ * pauses and restarts them, {@code Mount} gives one its own disk.
+ */
 enum FaultKind {
     KILL_JVM,
     KILL_CHILD,

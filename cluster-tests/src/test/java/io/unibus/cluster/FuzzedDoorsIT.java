@@ -14,7 +14,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Sends damaged requests to the HTTP API of a node, and damaged lines to its bus, as fast as it takes them. */
+/**
+ * Sends damaged requests to the HTTP API of a node, and damaged lines to its bus, as fast as it takes them.
+ *
+ * <p>Long variant: {@code -Dunibus.fuzz.requests=500000} (damaged HTTP requests and NATS lines).
+ */
 @Tag("long")
 final class FuzzedDoorsIT {
     private static final int HTTP_FUZZERS = 3;

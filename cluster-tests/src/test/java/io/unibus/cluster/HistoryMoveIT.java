@@ -28,7 +28,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The histories of a single node move into a cluster while a peer sends, and a saved reader goes on there. */
+/**
+ * The histories of a single node move into a cluster while a peer sends, and a saved reader goes on there.
+ *
+ * <p>Long variant: {@code -Dunibus.moved.messages=100000} {@code -Dunibus.moved.rooms=20} (histories move into a
+ * cluster).
+ */
 @Tag("alone")
 final class HistoryMoveIT {
     private static final int MESSAGES = Integer.getInteger("unibus.moved.messages", 400);

@@ -34,7 +34,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Jobs on three nodes get one result each, while their workers, their submitter and a node are killed. */
+/**
+ * Jobs on three nodes get one result each, while their workers, their submitter and a node are killed.
+ *
+ * <p>Long variant: {@code -Dunibus.jobs=1000} (workers, the submitter and a node are killed).
+ */
 @Tag("long")
 @Tag("alone")
 final class JobFaultsIT {

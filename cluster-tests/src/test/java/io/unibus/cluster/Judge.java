@@ -15,6 +15,19 @@ import java.util.stream.Stream;
 /**
  * Checks what must be true of a cluster after any faults. Each method returns the violations that it found, in words;
  * it repairs and excuses none.
+ *
+ * <p>A {@code Workload} of clients uses all nodes while faults happen, and records requests and responses. The
+ * {@code Judge} compares them with what each node shows, and with a snapshot of the store:
+ *
+ * <ul>
+ *   <li>no acknowledged change is lost, no refused or unrequested one was applied, and an unanswered one happened
+ *       completely or not at all;
+ *   <li>each encrypted room has a valid chain that ends with its members, and the sealed keys of each epoch come from
+ *       one author and cover them;
+ *   <li>no request is refused without a reason, and no node failed (HTTP 500, or an unexpected ERROR);
+ *   <li>no epoch decreases, and no revoked user is admitted, nor anybody without a quorum, later than the configured
+ *       staleness allows.
+ * </ul>
  */
 final class Judge {
     static final Duration MAX_STALENESS = Duration.ofSeconds(2);

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Kills the Java process at any moment, and tests that nothing of it is left and nothing that it acknowledged is lost.
+ *
+ * <p>Long variant: {@code -Dunibus.kill.rounds=50} (the JVM is killed at random moments).
  */
 @Tag("long")
 @Tag("alone")

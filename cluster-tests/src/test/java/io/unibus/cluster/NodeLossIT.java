@@ -9,7 +9,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Ends one node at a time under load, in each of several ways, and tests that the others go on and nothing is lost. */
+/**
+ * Ends one node at a time under load, in each of several ways, and tests that the others go on and nothing is lost.
+ *
+ * <p>Long variant: {@code -Dunibus.rounds=20} (nodes are stopped or killed under load; prints write gaps).
+ */
 @Tag("long")
 @Tag("alone")
 final class NodeLossIT {

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Tests that a node that has lost the two others says no to everybody, over HTTP and in process, and recovers by
  * itself. The two others may well go on.
+ *
+ * <p>Long variant: {@code -Dunibus.quorum.seconds=30} (decisions and clients without a quorum).
  */
 @Tag("long")
 @Tag("alone")

@@ -19,7 +19,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Two owners change the key of one room at the same moment, each through a node of its own, again and again. */
+/**
+ * Two owners change the key of one room at the same moment, each through a node of its own, again and again.
+ *
+ * <p>Long variant: {@code -Dunibus.races=1000} (two nodes race to rekey).
+ */
 @Tag("long")
 final class RekeyRaceIT {
     private static final int RACERS = 2;

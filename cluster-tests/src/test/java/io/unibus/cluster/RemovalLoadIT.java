@@ -31,6 +31,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /**
  * Removes a member while all others speak as fast as they are heard, and tests that they miss nothing and that it hears
  * nothing that is said under the new key.
+ *
+ * <p>Long variant: {@code -Dunibus.removals=50} (a member is removed while 16 publish).
  */
 @Tag("long")
 @Tag("alone")

@@ -12,7 +12,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that the number of replicas changes in place, with records in the buckets and during writes. */
+/**
+ * Tests that the number of replicas changes in place, with records in the buckets and during writes.
+ *
+ * <p>Long variant: {@code -Dunibus.records=50000} (from one replica to three, under writes).
+ */
 @Tag("exhaustive")
 @Tag("alone")
 final class ReplicaGrowthIT {

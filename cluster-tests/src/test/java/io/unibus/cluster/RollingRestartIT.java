@@ -9,7 +9,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** All nodes are restarted under load: one after the other, and all at once. */
+/**
+ * All nodes are restarted under load: one after the other, and all at once.
+ *
+ * <p>Long variant: {@code -Dunibus.rounds=20} (nodes are stopped or killed under load; prints write gaps).
+ */
 @Tag("exhaustive")
 @Tag("alone")
 final class RollingRestartIT {

@@ -31,7 +31,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Three nodes with bus-auth enforce and a certificate from files, which is renewed while their clients are at work. */
+/**
+ * Three nodes with bus-auth enforce and a certificate from files, which is renewed while their clients are at work.
+ *
+ * <p>Long variant: {@code -Dunibus.renewals=10} {@code -Dunibus.crowd=200} (certificates are renewed under traffic).
+ */
 @Tag("long")
 @Tag("alone")
 final class TlsRenewalIT {

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests that any two hosts of five may die at once. Five nodes keep five replicas of each bucket without being told to.
+ *
+ * <p>Long variant: {@code -Dunibus.rounds=20} (nodes are stopped or killed under load; prints write gaps).
  */
 @Tag("exhaustive")
 @Tag("alone")

@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /**
  * Clients of all kinds at work on all nodes of a cluster, until they are told to stop. Made by {@link #on}; afterwards
  * {@link Judge} looks at what they saw. Closed by whoever made it.
+ *
+ * <p>A write gap is the longest time between two acknowledged writes of one client that writes all the time, through a
+ * node that the fault does not affect; the worst of these clients counts.
  */
 final class Workload implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);

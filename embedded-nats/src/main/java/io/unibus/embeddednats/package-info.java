@@ -29,6 +29,15 @@
  *
  * <p>Not guaranteed: on other systems a child can outlive a killed JVM until the next start, which ends it. "Ready" means
  * that this server answers; in a cluster it does not mean that there is a quorum.
+ *
+ * <p><b>The child's end: parent-death signal, guard, and a search at start.</b> After {@code kill -9} of the JVM, its
+ * {@code nats-server} must end: it does not lock its store, and a second one would damage it. It should still hand over
+ * its leaderships, so its end begins with TERM. The gate, the parent-death signal, the guard and a search at the next
+ * start ensure this. The guard also keeps the child's output open; otherwise SIGPIPE would end the child at its first
+ * log line, before the handover.
+ *
+ * <p>There is one more small process. Even a paused child is gone within a second. No process gets a signal unless its
+ * pid, start time and executable all match.
  */
 @NullMarked
 package io.unibus.embeddednats;

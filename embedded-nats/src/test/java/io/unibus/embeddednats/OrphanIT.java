@@ -19,7 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Kills JVMs in several ways and checks that their servers end within a second. */
+/**
+ * Kills JVMs in several ways and checks that their servers end within a second.
+ *
+ * <p>Long variant: {@code -Dunibus.orphan.rounds=50} (the JVM is killed, and its child must end).
+ */
 @Tag("long")
 class OrphanIT {
     private static final Duration GONE_WITHIN = Duration.ofSeconds(1);

@@ -36,6 +36,17 @@ import org.slf4j.LoggerFactory;
  * Runs one node from boot to shutdown. {@link #start} locks the data directory, starts the nats-server child, opens
  * the store and, once these work, starts the control plane; {@link #stop} undoes this in reverse order. Thread-safe;
  * can be started once.
+ *
+ * <p>The steps of the start:
+ *
+ * <ol>
+ *   <li>The data directory is created and locked, and the audit log opened.
+ *   <li>The bus (keys, certificate, child, logins) and the store start in parallel. In a cluster, the node first learns
+ *       whether it may join ({@code JoinNegotiation}), and the store starts after the bus: {@code Bootstrap}, the
+ *       views, then {@code ClusterKeeper}. The keeper of histories follows.
+ *   <li>HTTP begins to listen, in a cluster only when the store answers reads.
+ *   <li>{@code node.json} is written, and {@code node ready} printed.
+ * </ol>
  */
 public final class Node {
     private static final Logger log = LoggerFactory.getLogger(Node.class);

@@ -19,7 +19,16 @@ import io.unibus.store.Store;
 import java.util.Optional;
 import javax.inject.Singleton;
 
-/** The object graph of a node. Each part is created when first requested, and started by {@link Node}. */
+/**
+ * The object graph of a node. Each part is created when first requested, and started by {@link Node}.
+ *
+ * <p>A new part is a class with an {@code @Inject} constructor, or a {@code @Provides} method in one of the modules
+ * that {@code NodeComponent} lists; {@code @Singleton} if it has state. Dagger starts and closes nothing. A part with a
+ * thread or a file therefore gets a method in {@code NodeComponent}, and {@code Node#start} registers its {@code close}
+ * before it starts it; name its threads in {@code ARCHITECTURE.md}. {@code ServerParts} builds the HTTP classes,
+ * {@code ControlPlane} and {@code NodeBus} by hand for tests, and {@code StandaloneBus} builds a {@code NodeBus}: both
+ * need a new parameter too.
+ */
 @Singleton
 @Component(
         modules = {

@@ -39,7 +39,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Opens what each release really stored, and compares it with what that release itself read. */
+/**
+ * Opens what each release really stored, and compares it with what that release itself read.
+ *
+ * <p>{@code node/src/test/resources/releases} has what a release really stored, with its snapshots and responses.
+ * {@code dev/make-release-fixtures VERSION COMMIT} makes these archives, and this test opens them: add each release
+ * here and in {@code ReleasedStateDirectoryTest}. The messages of 0.1 expire in December 2036.
+ * {@code ReleasedExamplesIT} runs the examples of 0.0.
+ */
 final class ReleasedDataIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

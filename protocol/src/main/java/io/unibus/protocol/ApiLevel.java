@@ -6,6 +6,12 @@ import java.util.regex.Pattern;
  * The set of fields in answers that a client understands, which it names in the header {@value Headers#API_LEVEL}. A
  * node leaves out the fields of higher levels, since clients of 0.1 refuse fields that they do not know.
  *
+ * <p>To add a field to a response, write it inside {@code json.since(ApiLevel.V2, ...)}, with the level of the coming
+ * release; the first new field after a release adds a constant. In {@code docs/openapi.yaml}, give it that
+ * {@code x-api-level} and do not list it as {@code required}. Read it as optional, after
+ * {@code JsonObject.parseAnswer}: older nodes do not send it. {@code AnswerFieldsIT} must meet it once;
+ * {@code api/http-level-1.txt} never changes.
+ *
  * @see JsonWriter#since
  */
 public enum ApiLevel {

@@ -66,6 +66,8 @@ import org.junit.jupiter.api.Test;
 /**
  * The tests that every {@link Store} must pass. A subclass only opens a store. Each test begins with an empty store
  * that reads its own writes, and ends with a check of {@link StoreInvariants}.
+ *
+ * <p>Long variant: {@code -Dunibus.listed=3000} (pages are read while others write).
  */
 public abstract class StoreContract {
     private static final Endpoint ALICE = endpoint(1);

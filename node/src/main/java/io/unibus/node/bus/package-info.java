@@ -1,4 +1,8 @@
-/** The bus of this node: its nats-server child, the accounts, and the decisions about logins. */
+/**
+ * The bus of this node: its nats-server child, the accounts, and the decisions about logins.
+ *
+ * <p>{@code NodeBus#serverConfig} makes the content of {@code nats-server.conf}.
+ */
 @NullMarked
 package io.unibus.node.bus;
 

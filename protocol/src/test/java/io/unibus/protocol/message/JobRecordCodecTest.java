@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
+/** Tests the encoding of job records. Long variant, with damaged records: {@code -Dunibus.fuzz.jobs=10000000}. */
 final class JobRecordCodecTest {
     private static final MessageType TYPE = new MessageType("t");
     private static final List<JobRecord> RECORDS = List.of(

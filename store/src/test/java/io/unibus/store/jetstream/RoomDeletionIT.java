@@ -36,7 +36,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Deletes rooms through one server while others change them, and take their subjects, through another. */
+/**
+ * Deletes rooms through one server while others change them, and take their subjects, through another.
+ *
+ * <p>Long variant: {@code -Dunibus.deletions=1000} (rooms are deleted while others change them).
+ */
 final class RoomDeletionIT {
     private static final Endpoint ALICE = endpoint(1);
     private static final Endpoint BOB = endpoint(2);

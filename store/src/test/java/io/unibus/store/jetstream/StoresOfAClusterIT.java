@@ -51,7 +51,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs two stores on different servers of one cluster, which change the same records concurrently. */
+/**
+ * Runs two stores on different servers of one cluster, which change the same records concurrently.
+ *
+ * <p>Long variant: {@code -Dunibus.handles=500} (two users race for each handle).
+ */
 @Tag("long")
 final class StoresOfAClusterIT {
     private static final Endpoint ALICE = endpoint(1);

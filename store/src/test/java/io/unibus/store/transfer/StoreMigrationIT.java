@@ -58,7 +58,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests migrations to three real servers, also by processes that are killed. */
+/**
+ * Tests migrations to three real servers, also by processes that are killed.
+ *
+ * <p>Long variant: {@code -Dunibus.migration.kills=30} (migrations are killed).
+ */
 @Timeout(300)
 @Tag("long")
 final class StoreMigrationIT {

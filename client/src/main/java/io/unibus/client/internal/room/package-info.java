@@ -1,4 +1,9 @@
-/** The rooms of a client with their lanes, and the engine that connects all parts. */
+/**
+ * The rooms of a client with their lanes, and the engine that connects all parts.
+ *
+ * <p>{@code RoomDirectory}, {@code RoomTable} and {@code RoomPatrol} decide which rooms a client opens;
+ * {@code ClientEngine} starts and ends it.
+ */
 @NullMarked
 package io.unibus.client.internal.room;
 

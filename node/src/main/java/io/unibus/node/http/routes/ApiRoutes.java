@@ -31,7 +31,22 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import javax.inject.Inject;
 
-/** The route table: the paths that this node answers, who may call them, and their handlers. */
+/**
+ * The route table: the paths that this node answers, who may call them, and their handlers.
+ *
+ * <p>To add a route, add a line here. Use the method {@code user}; use {@code record} only for a GET of one room or
+ * user, since that is tried on an I/O thread first. The decision is in {@code node.control.ControlPlane}, where
+ * {@code audited} or {@code auditedAsAdmin} writes a change to the audit log. Request and answer are records in
+ * {@code protocol}, and {@code client.ControlPlaneClient} gets a method. A list that can grow is answered in pages
+ * ({@code ListAnswers}, from a {@code ListSource}), and named under <em>Lists</em> in {@code docs/http-api.md}.
+ * Describe the route in {@code docs/openapi.yaml} and who may call it in {@code docs/http-api.md}. Two golden files in
+ * the test resources of {@code node.http.routes} list it: {@code routes.txt}, and {@code enforced-routes.txt} with 19
+ * lines for each route that needs a caller, in the order of {@code ApiRoutes}: copy those of a similar route and
+ * correct them. {@code EnforcedRoutesIT#requestOf} changes only for a body or a new path parameter; so does
+ * {@code RouteSamples} of {@code cluster-tests}. A new path parameter also needs a method of {@code RouteRequest}. Test
+ * the decision in {@code ControlPlaneTest} and the answer in {@code NodeIT}, which compares it with
+ * {@code openapi.yaml}; {@code AnswerFieldsIT} calls it once.
+ */
 public final class ApiRoutes {
     private final ControlPlane control;
     private final HistoryRoute histories;
