@@ -91,6 +91,22 @@ public final class ControlPlaneClient {
     }
 
     /**
+     * Creates a client for several nodes of one cluster, such as {@link Profile#urls}. It asks another one when a node is
+     * down.
+     *
+     * @param tls the trusted certificates; empty for the authorities of the Java platform
+     * @throws MalformedException when there is no URL, or one is not that of a node
+     */
+    public static ControlPlaneClient of(List<URI> urls, Identity caller, Optional<SSLContext> tls) {
+        if (urls.isEmpty()) {
+            throw new MalformedException("url", "the URL of a node is missing");
+        }
+        ControlPlaneClient client = of(urls.get(0), caller, tls);
+        client.addNodes(urls);
+        return client;
+    }
+
+    /**
      * Creates a client with other time limits. Callers who know several nodes use shorter ones, to try the next node
      * sooner.
      */

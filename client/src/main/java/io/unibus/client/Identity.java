@@ -78,6 +78,16 @@ public final class Identity {
         }
     }
 
+    /** @throws IllegalArgumentException when the text is not a user seed */
+    static Identity ofSeedText(String text) {
+        byte[] seed = NKeyText.decodeSeed(NKeyText.Kind.USER, text);
+        try {
+            return new Identity(seed);
+        } finally {
+            Arrays.fill(seed, (byte) 0);
+        }
+    }
+
     /** Returns the public key. */
     public Endpoint endpoint() {
         return endpoint;
@@ -112,7 +122,7 @@ public final class Identity {
                 known -> known == null ? Curve25519Map.toX25519(endpoint.publicKey()) : known));
     }
 
-    private char[] seedText() {
+    char[] seedText() {
         byte[] seed = privateKey.getEncoded();
         try {
             return NKeyText.encodeSeed(NKeyText.Kind.USER, seed);

@@ -150,7 +150,7 @@ final class IdentityFile {
         return file.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    private static String reason(IOException e) {
+    static String reason(IOException e) {
         if (e instanceof FileSystemException file && file.getReason() != null) {
             return file.getReason();
         }

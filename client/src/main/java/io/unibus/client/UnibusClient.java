@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * 7 s.
  *
  * <pre>{@code
- * try (UnibusClient bus = UnibusClient.connect(URI.create("http://127.0.0.1:8420"), Path.of("echo.seed"))) {
+ * try (UnibusClient bus = UnibusClient.connect()) {
  *     bus.acceptInvitationsFrom(alice);
  *     bus.onRoom(room -> room.subscribe(m -> { if (!m.isMine()) room.publish("echo: " + m.text()); }));
  *     bus.run();
@@ -44,6 +44,23 @@ public final class UnibusClient implements AutoCloseable {
     }
 
     /**
+     * Connects with the profile that {@code unibus join} has saved: the one that {@code UNIBUS_PROFILE} names, or else {@code
+     * default}. Fails like {@link #connect(URI, Path)}.
+     */
+    public static UnibusClient connect() {
+        return builder(Profile.load(Profile.locate())).connect();
+    }
+
+    /**
+     * Connects with a profile. Fails like {@link #connect(URI, Path)}.
+     *
+     * @param profile its name or its file; see {@link Profile#locate(String)}
+     */
+    public static UnibusClient connect(String profile) {
+        return builder(Profile.load(Profile.locate(profile))).connect();
+    }
+
+    /**
      * Connects with the identity in a file, and stores what it has verified beside that file; see {@link #builder} for
      * other options.
      *
@@ -60,6 +77,11 @@ public final class UnibusClient implements AutoCloseable {
     /** Returns a builder for a client that begins with the URL of any node. */
     public static UnibusClientBuilder builder(URI url) {
         return new UnibusClientBuilder(url);
+    }
+
+    /** Returns a builder for a client with the identity, nodes, authorities and state directory of a profile. */
+    public static UnibusClientBuilder builder(Profile profile) {
+        return new UnibusClientBuilder(profile);
     }
 
     /** Returns the endpoint of this client. */

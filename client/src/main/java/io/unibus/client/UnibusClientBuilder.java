@@ -34,6 +34,7 @@ public final class UnibusClientBuilder {
     private static final Duration STATE_PATIENCE = Duration.ofSeconds(5);
 
     private final URI url;
+    private final @Nullable Profile profile;
     private List<URI> others = List.of();
     private @Nullable Identity identity;
     private @Nullable Path stateDirectory;
@@ -49,6 +50,15 @@ public final class UnibusClientBuilder {
 
     UnibusClientBuilder(URI url) {
         this.url = url;
+        this.profile = null;
+    }
+
+    UnibusClientBuilder(Profile profile) {
+        this.url = profile.urls().get(0);
+        this.profile = profile;
+        this.others = profile.urls();
+        this.identity = profile.identity();
+        this.tls = profile.trust();
     }
 
     /**
@@ -168,7 +178,8 @@ public final class UnibusClientBuilder {
         if (known == null) {
             throw new IllegalStateException("an identity is missing: set one");
         }
-        Path directory = stateDirectory;
+        Path directory =
+                stateDirectory == null && profile != null && !stateless ? profile.stateDirectory() : stateDirectory;
         if (directory == null && !stateless) {
             throw new IllegalStateException("a state directory is missing: set one, or choose a stateless client");
         }

@@ -21,7 +21,19 @@ final class LayersTest {
 
     /** The packages below {@code internal}. Each may use only those before it. */
     private static final List<String> LAYERS = List.of(
-            "runtime", "http", "state", "bus", "chain", "codec", "send", "receive", "presence", "call", "job", "room");
+            "runtime",
+            "http",
+            "state",
+            "profile",
+            "bus",
+            "chain",
+            "codec",
+            "send",
+            "receive",
+            "presence",
+            "call",
+            "job",
+            "room");
 
     private static final int MOST_FILES = 55;
 

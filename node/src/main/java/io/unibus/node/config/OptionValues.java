@@ -30,6 +30,7 @@ public final class OptionValues {
             "UNIBUS_NATS_DEBUG",
             "UNIBUS_URL",
             "UNIBUS_IDENTITY",
+            "UNIBUS_PROFILE",
             "UNIBUS_STATE",
             "UNIBUS_CA",
             "UNIBUS_JAVA_OPTS",

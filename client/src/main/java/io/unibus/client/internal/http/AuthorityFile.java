@@ -26,10 +26,15 @@ public final class AuthorityFile {
      * @throws MalformedException when the file cannot be read or holds no certificate
      */
     public static SSLContext trust(Path file) {
+        return trust(read(file));
+    }
+
+    /** Returns a TLS context that trusts only these authorities. */
+    public static SSLContext trust(Collection<? extends Certificate> authorities) {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (Certificate certificate : read(file)) {
+            for (Certificate certificate : authorities) {
                 store.setCertificateEntry("ca" + store.size(), certificate);
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");

@@ -4,7 +4,9 @@ import io.unibus.node.host.DataDirectory;
 import io.unibus.node.tls.PinnedTrust;
 import io.unibus.node.tls.TrustedCa;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -13,8 +15,18 @@ import javax.net.ssl.SSLContext;
  * @param url where the requests go
  * @param publicUrl the URL for other hosts, or the same as {@code url} if that is not known
  * @param trust verifies the node's certificate; empty for the authorities that Java trusts
+ * @param others further nodes of the same cluster, for when that one is down
  */
-public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust) {
+public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust, List<URI> others) {
+    NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust) {
+        this(url, publicUrl, trust, List.of());
+    }
+
+    /** Returns {@link #url} and {@link #others}. */
+    public List<URI> urls() {
+        return Stream.concat(Stream.of(url), others.stream()).toList();
+    }
+
     /** @throws io.unibus.node.host.FatalException when the authority cannot be read */
     static NodeAddress of(URI url, CaOption ca) {
         return new NodeAddress(url, url, ca.file().map(TrustedCa::contextOf));

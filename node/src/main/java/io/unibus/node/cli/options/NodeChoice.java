@@ -1,12 +1,16 @@
 package io.unibus.node.cli.options;
 
+import io.unibus.client.Profile;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
+import io.unibus.node.tls.TrustedCa;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -28,7 +32,8 @@ public final class NodeChoice {
             paramLabel = "URL",
             defaultValue = "${env:UNIBUS_URL}",
             converter = ArgumentConverters.ToNodeUrl.class,
-            description = "The node to ask. Default: UNIBUS_URL, or the node that runs in --data-dir.")
+            description =
+                    "The node to ask. Default: UNIBUS_URL, those of the profile, or the node that runs in --data-dir.")
     private @Nullable URI url;
 
     @Option(
@@ -51,16 +56,13 @@ public final class NodeChoice {
      *
      * @throws FatalException when no node runs in the data directory, or the file of {@code --ca} cannot be read
      */
-    NodeAddress address() {
-        if (isGiven("--url") && isGiven("--data-dir")) {
-            throw new CommandLine.ParameterException(
-                    command.commandLine(), "--url and --data-dir both name the node to ask: give one of them");
-        }
+    public NodeAddress address() {
+        refuseBoth("--url", "--data-dir", "the node to ask");
         URI named = url;
         if (named != null && !isGiven("--data-dir")) {
             return announce(NodeAddress.of(named, ca), "");
         }
-        Path directory = Optional.ofNullable(dataDir).orElse(DEFAULT_DIRECTORY);
+        Path directory = directory();
         Optional<DataDirectory.RunningNode> running = DataDirectory.findRunning(directory);
         if (running.isPresent()) {
             return announce(
@@ -97,12 +99,58 @@ public final class NodeChoice {
         return named != null && isGiven("--url") ? announce(NodeAddress.of(named, ca), "") : address();
     }
 
+    /**
+     * Returns the nodes to ask with the identity of a profile: its own, unless another is named. A URL that the profile does
+     * not list never gets its trust, and gets signed requests only if the profile is named too.
+     */
+    NodeAddress addressFor(Profile profile, ProfileOption option) {
+        if (isGiven("--data-dir")) {
+            return address();
+        }
+        URI named = option.isGiven() && !isGiven("--url") ? null : url; // an option counts for more than UNIBUS_URL
+        List<URI> urls = named == null
+                ? profile.urls()
+                : List.of(URI.create(named.toString().replaceFirst("/$", "")));
+        URI first = urls.get(0);
+        if (profile.urls().contains(first)) {
+            Optional<SSLContext> trust =
+                    isGiven("--ca") || profile.authorities().isEmpty()
+                            ? ca.file().map(TrustedCa::contextOf)
+                            : profile.trust();
+            return announce(
+                    new NodeAddress(first, first, trust, urls.subList(1, urls.size())),
+                    (urls.size() > 1 ? " or another node" : "") + " with the profile " + profile.file());
+        }
+        if (!option.isNamed()) {
+            throw new CommandLine.ParameterException(
+                    command.commandLine(),
+                    (isGiven("--url") ? "--url" : "UNIBUS_URL") + " names " + first
+                            + ", but the default profile is for "
+                            + profile.urls().get(0) + ": leave it out, or name the identity to use there with"
+                            + " --profile or --identity");
+        }
+        return address();
+    }
+
+    /** Returns the data directory on this host. */
+    public Path directory() {
+        return Optional.ofNullable(dataDir).orElse(DEFAULT_DIRECTORY);
+    }
+
+    void refuseBoth(String option, String other, String what) {
+        if (isGiven(option) && isGiven(other)) {
+            throw new CommandLine.ParameterException(
+                    command.commandLine(), option + " and " + other + " both name " + what + ": give one of them");
+        }
+    }
+
     private NodeAddress announce(NodeAddress address, String where) {
         source.tell(command, "asking " + address.publicUrl() + where);
         return address;
     }
 
-    private boolean isGiven(String option) {
+    /** Returns whether an option of the command is on the command line. */
+    public boolean isGiven(String option) {
         return command.commandLine().getParseResult().hasMatchedOption(option);
     }
 }

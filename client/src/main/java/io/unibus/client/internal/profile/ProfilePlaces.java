@@ -1,0 +1,69 @@
+package io.unibus.client.internal.profile;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The places of profiles and of their state, by the XDG Base Directory Specification. */
+public record ProfilePlaces(Map<String, String> environment) {
+    /** Has no dot, so that a name is neither taken for a file nor is that of a state directory. */
+    private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_-]+");
+
+    public static ProfilePlaces ofProcess() {
+        return new ProfilePlaces(System.getenv());
+    }
+
+    /** Returns the directory of the profiles that have a name. */
+    public Path directory() {
+        return base("XDG_CONFIG_HOME", ".config").resolve("unibus");
+    }
+
+    /** Returns the file of the profile that applies when a program names none. */
+    public Path chosen() {
+        return locate(variable("UNIBUS_PROFILE").orElse("default"));
+    }
+
+    public Path locate(String nameOrFile) {
+        if (NAME.matcher(nameOrFile).matches()) {
+            return directory().resolve(nameOrFile);
+        }
+        // No shell has expanded what comes from a unit file, a program, or --profile=~/file.
+        return nameOrFile.startsWith("~/") ? home().resolve(nameOrFile.substring(2)) : Path.of(nameOrFile);
+    }
+
+    /**
+     * Returns the state directory of a profile: the one that is in use, or else the one beside its file if that can be made.
+     *
+     * @param key names the directory among those of the user's other profiles
+     */
+    public Path state(Path beside, String key) {
+        Path elsewhere =
+                base("XDG_STATE_HOME", ".local/state").resolve("unibus").resolve(key);
+        if (Files.exists(beside)) {
+            return Files.isWritable(beside) ? beside : elsewhere;
+        }
+        Path parent = beside.getParent();
+        return !Files.exists(elsewhere) && parent != null && Files.isWritable(parent) ? beside : elsewhere;
+    }
+
+    private Path base(String name, String belowHome) {
+        return variable(name).map(Path::of).filter(Path::isAbsolute).orElseGet(() -> home().resolve(belowHome));
+    }
+
+    /** Prefers HOME, as other programs do. Java reports "?" for a user without an entry, as in containers. */
+    private Path home() {
+        Path home = Path.of(variable("HOME").orElseGet(() -> System.getProperty("user.home", "")));
+        return home.isAbsolute() ? home : Path.of("/");
+    }
+
+    private Optional<String> variable(String name) {
+        return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
+    }
+
+    @Override
+    public String toString() {
+        return "ProfilePlaces[" + directory() + "]"; // the environment may hold secrets
+    }
+}

@@ -1,0 +1,44 @@
+package io.unibus.node.cli.options;
+
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.Profile;
+import io.unibus.client.StateDirectory;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.UnibusClientBuilder;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The identity that a command acts as, and the nodes that it asks.
+ *
+ * @param profile the source of the identity; empty for a seed file
+ * @param state returns the path of the state directory, which not every command needs
+ */
+public record Peer(Identity identity, Optional<Profile> profile, NodeAddress node, Supplier<Path> state) {
+    /** Longest wait for a command of version 0.1 that uses the same state directory. */
+    private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Returns a new client of the control plane. */
+    public ControlPlaneClient control() {
+        return ControlPlaneClient.of(node.urls(), identity, node.trust());
+    }
+
+    /** Returns a builder of a client of the bus. */
+    public UnibusClientBuilder bus() {
+        UnibusClientBuilder builder = UnibusClient.builder(node.url())
+                .alsoAsk(node.others().toArray(URI[]::new))
+                .identity(identity)
+                .state(state.get());
+        node.trust().ifPresent(builder::trust);
+        return builder;
+    }
+
+    /** Opens the state directory; the caller closes it. */
+    public StateDirectory openState() {
+        return StateDirectory.open(state.get(), LOCK_TIMEOUT);
+    }
+}
