@@ -66,7 +66,7 @@ public final class SavedText {
         return Character.isWhitespace(c) || PASTED_SPACES.indexOf(c) >= 0;
     }
 
-    /** Without a mark, UTF-16 shows in the first character, which is ASCII in all these files. */
+    /** Detects the encoding. Without a mark, UTF-16 shows in the first character, which is ASCII in all these files. */
     private static Charset encodingOf(byte[] content) {
         if (content.length < 2) {
             return StandardCharsets.UTF_8;
