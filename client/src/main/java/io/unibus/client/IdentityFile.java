@@ -1,10 +1,10 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.text.SavedText;
 import io.unibus.protocol.NKeyText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -114,7 +114,7 @@ final class IdentityFile {
             if (content.length > MAX_BYTES) {
                 throw new IllegalArgumentException("it is too long");
             }
-            String text = new String(content, StandardCharsets.ISO_8859_1).strip();
+            String text = SavedText.of(content);
             return NKeyText.decodeSeed(NKeyText.Kind.USER, seedIn(text));
         } catch (IllegalArgumentException e) {
             throw new IdentityException(file + " does not hold the seed of an identity (" + e.getMessage()
@@ -128,13 +128,13 @@ final class IdentityFile {
     private static String seedIn(String text) {
         int begin = text.indexOf(SEED_IN_CREDENTIALS);
         if (begin < 0) {
-            return text;
+            return SavedText.bareKey(text);
         }
         String after = text.substring(begin + SEED_IN_CREDENTIALS.length());
         if (after.contains(SEED_IN_CREDENTIALS)) {
             throw new IllegalArgumentException("it has more than one seed");
         }
-        return after.strip().lines().findFirst().orElse("").strip();
+        return SavedText.bareKey(SavedText.strip(after).lines().findFirst().orElse(""));
     }
 
     private static byte[] line(char[] seed) {

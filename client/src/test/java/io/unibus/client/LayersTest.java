@@ -21,6 +21,7 @@ final class LayersTest {
 
     /** The packages below {@code internal}. Each may use only those before it. */
     private static final List<String> LAYERS = List.of(
+            "text",
             "runtime",
             "http",
             "state",

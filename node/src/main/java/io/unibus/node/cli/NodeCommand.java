@@ -70,6 +70,7 @@ final class NodeCommand extends BaseCommand implements Callable<Integer> {
         NodeLogging.forNode(config);
         config.risks()
                 .forEach(risk -> LoggerFactory.getLogger(NodeCommand.class).warn("insecure: {}", risk));
+        values.warnings().forEach(LoggerFactory.getLogger(NodeCommand.class)::warn);
         if (!values.ofServices().isEmpty()) {
             LoggerFactory.getLogger(NodeCommand.class)
                     .info(

@@ -25,6 +25,7 @@ import io.unibus.node.cli.operator.MigrateCommand;
 import io.unibus.node.cli.operator.SnapshotCommand;
 import io.unibus.node.cli.operator.StatusCommand;
 import io.unibus.node.cli.operator.UserCommand;
+import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.cli.peer.IdentityCommand;
 import io.unibus.node.cli.peer.ListenCommand;
@@ -40,6 +41,7 @@ import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreMigratedException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.snapshot.SnapshotException;
+import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -124,6 +126,7 @@ final class RootCommand extends BaseCommand {
         CommandLine unibus = new CommandLine(new RootCommand());
         commands.forEach(
                 command -> unibus.addSubcommand(command == NodeCommand.class ? NodeCommand.commandLine() : command));
+        unibus.registerConverter(Path.class, new ArgumentConverters.ToPath());
         unibus.setParameterExceptionHandler(RootCommand::reportUsage);
         unibus.setExecutionExceptionHandler((e, command, parsed) -> report(e, command));
         unibus.setUsageHelpAutoWidth(true);

@@ -2,6 +2,7 @@ package io.unibus.node.config;
 
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
+import io.unibus.client.internal.text.SavedText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +22,7 @@ public final class BearerToken {
     private static final String SCHEME = "Bearer ";
     private static final int MIN_LENGTH = 16;
     private static final int MAX_LENGTH = 1_000;
+    private static final int MAX_BYTES = 4 * MAX_LENGTH; // room for UTF-16
 
     private final Path file;
     private final AtomicBoolean unusable = new AtomicBoolean();
@@ -62,7 +64,7 @@ public final class BearerToken {
     private byte[] read() {
         String token;
         try {
-            token = new String(SecretFile.read(file, MAX_LENGTH, this::requirePrivate), StandardCharsets.UTF_8).strip();
+            token = SavedText.strip(SavedText.of(SecretFile.read(file, MAX_BYTES, this::requirePrivate)));
         } catch (NoSuchFileException e) {
             throw new IllegalArgumentException("it cannot be read (there is no such file)", e);
         } catch (IOException e) {

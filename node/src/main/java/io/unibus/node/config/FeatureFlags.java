@@ -1,11 +1,12 @@
 package io.unibus.node.config;
 
+import io.unibus.client.internal.text.SavedText;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -15,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The rollout states in a file such as {@code dev/feature_flags.json}. */
 public final class FeatureFlags {
+    private static final int MAX_BYTES = 1 << 20;
+
     private final Map<FeatureFlag, Declared> flags;
 
     private FeatureFlags(Map<FeatureFlag, Declared> flags) {
@@ -38,7 +41,7 @@ public final class FeatureFlags {
 
     /** @throws MalformedException when the file is not JSON, or names an unknown flag or state */
     static FeatureFlags read(Path file) throws IOException {
-        return parse(Files.readAllBytes(file));
+        return parse(SavedText.read(file, MAX_BYTES).getBytes(StandardCharsets.UTF_8));
     }
 
     public Optional<Declared> get(FeatureFlag flag) {

@@ -117,6 +117,10 @@ public enum NodeOption {
         return valueForm;
     }
 
+    boolean isPath() {
+        return valueForm.equals("DIR") || valueForm.equals("FILE");
+    }
+
     public boolean isSwitch() {
         return valueForm.isEmpty();
     }

@@ -1,18 +1,19 @@
 package io.unibus.node.config;
 
+import io.unibus.client.internal.text.SavedText;
+import io.unibus.client.internal.text.Setting;
+import io.unibus.client.internal.text.SettingLines;
+import io.unibus.client.internal.text.UnclearTextException;
 import java.io.IOException;
-import java.io.Reader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OptionValues {
     private static final String PREFIX = "UNIBUS_";
+    private static final int MAX_FILE_BYTES = 1 << 20;
+
+    /** Other text is not repeated in a message: it may be a secret in the wrong file. */
+    private static final Pattern LIKE_A_KEY = Pattern.compile("[\\w.-]{1,30}");
 
     /** The variables with the prefix that are not options of a node. */
     private static final Set<String> OTHER_VARIABLES = Set.of(
@@ -48,6 +53,7 @@ public final class OptionValues {
 
     private final Map<NodeOption, Given> values = new EnumMap<>(NodeOption.class);
     private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
     private final List<String> ofServices = new ArrayList<>();
     private final Map<String, String> environment;
     private boolean problemOnCommandLine;
@@ -98,6 +104,11 @@ public final class OptionValues {
         return List.copyOf(ofServices);
     }
 
+    /** Returns a sentence for each path that is taken literally, although it seems to be meant otherwise. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
     boolean isProblemOnCommandLine() {
         return problemOnCommandLine;
     }
@@ -111,8 +122,27 @@ public final class OptionValues {
         }
     }
 
+    private void addArgument(NodeOption option, Given given) {
+        if (!option.isPath() || values.containsKey(option)) {
+            add(option, given);
+            return;
+        }
+        try {
+            String path = use(GivenPath.ofArgument(given.text(), environment), given.source());
+            add(option, new Given(path, given.source(), given.onCommandLine()));
+        } catch (IllegalArgumentException e) {
+            problems.add(given.source() + ": " + e.getMessage());
+            problemOnCommandLine |= given.onCommandLine();
+        }
+    }
+
+    private String use(GivenPath path, String source) {
+        path.warning().ifPresent(warning -> warnings.add(source + ": " + warning));
+        return path.text();
+    }
+
     private void addFlags(Map<NodeOption, String> flags) {
-        flags.forEach((option, text) -> add(option, new Given(text, option.flag(), true)));
+        flags.forEach((option, text) -> addArgument(option, new Given(text, option.flag(), true)));
     }
 
     private void addEnvironment() {
@@ -126,7 +156,8 @@ public final class OptionValues {
             }
             NodeOption.ofVariable(variable)
                     .ifPresentOrElse(
-                            option -> add(option, new Given(environment.getOrDefault(variable, ""), variable, false)),
+                            option -> addArgument(
+                                    option, new Given(environment.getOrDefault(variable, ""), variable, false)),
                             () -> problems.add("unknown environment variable " + variable
                                     + SpellingSuggestion.forWord(PREFIX, variable, names(NodeOption::variable))));
         }
@@ -142,24 +173,50 @@ public final class OptionValues {
         if (config == null) {
             return;
         }
-        Properties properties = new Properties();
-        try (Reader reader = Files.newBufferedReader(Path.of(config.text()), StandardCharsets.UTF_8)) {
-            properties.load(reader);
+        try {
+            settingsIn(Path.of(config.text())).forEach(setting -> addSetting(config.text(), setting));
         } catch (NoSuchFileException e) {
             problems.add(config.source() + ": there is no file " + config.text());
+        } catch (UnclearTextException e) {
+            problems.add(config.text() + ": " + e.getMessage());
         } catch (IOException | IllegalArgumentException e) {
             problems.add(config.source() + ": " + config.text() + " cannot be read: " + e.getMessage());
         }
-        for (String key : new TreeSet<>(properties.stringPropertyNames())) {
-            String source = config.text() + ": " + key;
-            NodeOption.ofKey(key)
-                    .filter(option -> option != NodeOption.CONFIG)
-                    .ifPresentOrElse(
-                            option -> add(
-                                    option,
-                                    new Given(properties.getProperty(key, "").strip(), source, false)),
-                            () -> problems.add(config.text() + ": unknown option " + key
-                                    + SpellingSuggestion.forWord(key, names(NodeOption::key))));
+    }
+
+    /** Returns whether a configuration file has more than comments. */
+    public static boolean hasSettings(Path file) throws IOException {
+        try {
+            return !settingsIn(file).isEmpty();
+        } catch (UnclearTextException e) {
+            return true;
+        }
+    }
+
+    private static Collection<Setting> settingsIn(Path file) throws IOException {
+        return SettingLines.parse(SavedText.read(file, MAX_FILE_BYTES)).values();
+    }
+
+    private void addSetting(String file, Setting setting) {
+        String key = setting.key();
+        String place = file + ": line " + setting.line();
+        Optional<NodeOption> option = NodeOption.ofKey(key).filter(known -> known != NodeOption.CONFIG);
+        if (option.isEmpty()) {
+            problems.add(
+                    LIKE_A_KEY.matcher(key).matches()
+                            ? file + ": unknown option " + key + SpellingSuggestion.forWord(key, names(NodeOption::key))
+                            : place + ": it is neither option=value nor a comment, which begins with #");
+        } else if (!values.containsKey(option.get())) {
+            try {
+                String text = option.get().isPath()
+                        ? use(GivenPath.ofSetting(setting, environment), place + ": " + key)
+                        : setting.value();
+                add(option.get(), new Given(text, file + ": " + key, false));
+            } catch (UnclearTextException e) {
+                problems.add(place + ": " + key + ": " + e.reason());
+            } catch (IllegalArgumentException e) {
+                problems.add(place + ": " + key + ": " + e.getMessage());
+            }
         }
     }
 

@@ -1,6 +1,6 @@
 package io.unibus.node.tls;
 
-import java.nio.charset.StandardCharsets;
+import io.unibus.client.internal.text.SavedText;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -46,7 +46,7 @@ final class PemText {
      * @throws UnusablePairException when one of them is incomplete
      */
     static List<Block> blocks(byte[] content) {
-        String text = new String(content, StandardCharsets.ISO_8859_1);
+        String text = SavedText.of(content);
         List<Block> blocks = new ArrayList<>();
         Matcher begin = BEGIN.matcher(text);
         int position = 0;

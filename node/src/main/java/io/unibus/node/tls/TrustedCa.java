@@ -1,18 +1,16 @@
 package io.unibus.node.tls;
 
+import io.unibus.client.internal.text.SavedCertificates;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import javax.net.ssl.SSLContext;
@@ -61,11 +59,10 @@ public final class TrustedCa extends ServerTrust {
     }
 
     private static KeyStore readAuthorities(Path file) throws GeneralSecurityException {
-        try (InputStream in = Files.newInputStream(file)) {
+        try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            Collection<? extends Certificate> found =
-                    CertificateFactory.getInstance("X.509").generateCertificates(in);
+            Collection<? extends Certificate> found = SavedCertificates.read(file);
             for (Certificate certificate : found) {
                 store.setCertificateEntry("ca" + store.size(), certificate);
             }

@@ -221,6 +221,21 @@ class NodeConfigTest {
     }
 
     @Test
+    void keyWithTwoValuesIsRefusedWithBothLines() throws IOException {
+        String file = file("bus-auth=enforce\nbus-auth=off\n");
+        assertThat(refused(Map.of(NodeOption.CONFIG, file), NO_ENVIRONMENT).problems())
+                .containsExactly(file + ": line 2: bus-auth is set twice, and has another value in line 1:"
+                        + " remove one of the two lines");
+    }
+
+    @Test
+    void seedInThePlaceOfTheFileIsNotRepeated() throws IOException {
+        String file = file("SU" + "A".repeat(56));
+        assertThat(refused(Map.of(NodeOption.CONFIG, file), NO_ENVIRONMENT).problems())
+                .containsExactly(file + ": line 1: it is neither option=value nor a comment, which begins with #");
+    }
+
+    @Test
     void configurationFileCannotNameAnother() throws IOException {
         assertThat(refused(Map.of(NodeOption.CONFIG, file("config=other\n")), NO_ENVIRONMENT)
                         .problems())

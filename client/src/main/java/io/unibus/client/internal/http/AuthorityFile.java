@@ -1,17 +1,14 @@
 package io.unibus.client.internal.http;
 
+import io.unibus.client.internal.text.SavedCertificates;
 import io.unibus.protocol.MalformedException;
-import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.util.Collection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -48,9 +45,8 @@ public final class AuthorityFile {
     }
 
     private static Collection<? extends Certificate> read(Path file) {
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-            Collection<? extends Certificate> found =
-                    CertificateFactory.getInstance("X.509").generateCertificates(in);
+        try {
+            Collection<? extends Certificate> found = SavedCertificates.read(file);
             if (found.isEmpty()) {
                 throw unusable(file, "is empty");
             }

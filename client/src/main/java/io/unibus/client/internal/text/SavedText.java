@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -19,6 +20,9 @@ public final class SavedText {
 
     /** Files that were joined have a mark at the start of each part. */
     private static final Pattern MARK = Pattern.compile("(?md)^\ufeff+");
+
+    private static final Pattern COMMENT = Pattern.compile("(?d)(?<!\\S)#.*");
+    private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
 
     /** Spaces that come along, unseen, with text that is copied from a web page or a mail. */
     private static final String PASTED_SPACES = "\u00a0\u202f\u200b\u2060\ufeff";
@@ -42,11 +46,27 @@ public final class SavedText {
             if (content.length > mostBytes) {
                 throw new UnclearTextException("it is too long: more than " + mostBytes + " bytes");
             }
-            String text = new String(content, encodingOf(content));
-            return MARK.matcher(text.replace("\r\n", "\n").replace('\r', '\n')).replaceAll("");
+            return of(content);
         } finally {
             Arrays.fill(content, (byte) 0);
         }
+    }
+
+    /** Returns the text, with {@code \n} as its only line end. */
+    public static String of(byte[] content) {
+        String text = new String(content, encodingOf(content));
+        return MARK.matcher(text.replace("\r\n", "\n").replace('\r', '\n')).replaceAll("");
+    }
+
+    /** Returns the key that a file holds, without comments, quotes and spaces. Only for keys that have none of these. */
+    public static String bareKey(String text) {
+        return unquote(strip(COMMENT.matcher(text).replaceAll("")));
+    }
+
+    /** Returns the text without a pair of quotes around it. */
+    public static String unquote(String text) {
+        Matcher quoted = QUOTED.matcher(text);
+        return quoted.matches() ? quoted.group(2) : text;
     }
 
     /** Returns the text without the spaces around it, including those that {@link String#strip} leaves. */

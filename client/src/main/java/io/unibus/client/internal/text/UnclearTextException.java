@@ -6,11 +6,20 @@ import java.io.IOException;
 public final class UnclearTextException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    UnclearTextException(String cause) {
-        super(cause);
+    private final String reason;
+
+    UnclearTextException(String reason) {
+        super(reason);
+        this.reason = reason;
     }
 
-    UnclearTextException(int line, String cause) {
-        super("line " + line + ": " + cause);
+    UnclearTextException(int line, String reason) {
+        super("line " + line + ": " + reason);
+        this.reason = reason;
+    }
+
+    /** Returns the message without the number of the line. */
+    public String reason() {
+        return reason;
     }
 }

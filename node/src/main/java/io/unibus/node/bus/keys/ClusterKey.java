@@ -1,6 +1,7 @@
 package io.unibus.node.bus.keys;
 
 import io.unibus.client.SecretFile;
+import io.unibus.client.internal.text.SavedText;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
@@ -34,7 +35,7 @@ public final class ClusterKey {
     private static final StoredFormat FORMAT = new StoredFormat("cluster-key", 1);
     private static final String PREFIX = FORMAT.tag() + ":";
     private static final int BYTES = 32;
-    private static final int MOST_BYTES = 1024;
+    private static final int MOST_BYTES = 64 << 10;
     private static final Pattern FORM = Pattern.compile(PREFIX + "[A-Za-z0-9_-]{43}");
     private static final byte[] NO_SALT = new byte[BYTES];
 
@@ -131,7 +132,7 @@ public final class ClusterKey {
 
     private static ClusterKey load(Path file) throws IOException {
         byte[] content = SecretFile.read(file, MOST_BYTES, () -> DataDirectory.requirePrivate(file));
-        String line = new String(content, StandardCharsets.US_ASCII).strip();
+        String line = SavedText.bareKey(SavedText.of(content));
         if (!FORM.matcher(line).matches()) {
             throw new FatalException(
                     ExitCode.CONFIGURATION,

@@ -148,8 +148,7 @@ public final class InitCommand extends BaseCommand {
     /** Refuses to overwrite a file with settings; one with only comments may be replaced. */
     private static void requireNoSettings(Path file) {
         try {
-            if (Files.exists(file)
-                    && Files.readAllLines(file).stream().anyMatch(line -> !line.isBlank() && !line.startsWith("#"))) {
+            if (Files.exists(file) && OptionValues.hasSettings(file)) {
                 throw new FatalException(
                         ExitCode.CONFIGURATION,
                         file + " has settings already and was not changed: edit it, or move it away");

@@ -2,6 +2,7 @@ package io.unibus.node.cli.options;
 
 import io.unibus.client.From;
 import io.unibus.node.config.ByteSize;
+import io.unibus.node.config.GivenPath;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.HistoryPolicy;
@@ -108,14 +109,24 @@ public final class ArgumentConverters {
         }
     }
 
+    /** Reads a path as a node reads its own, so that both mean the same file. */
+    public static final class ToPath implements ITypeConverter<Path> {
+        @Override
+        public Path convert(String text) {
+            return convertOrRefuse(
+                    () -> Path.of(GivenPath.ofArgument(text, System.getenv()).text()));
+        }
+    }
+
     /** Refuses an empty name, as a script gives it for an unset variable: it would mean the working directory. */
     public static final class ToDirectory implements ITypeConverter<Path> {
         @Override
         public Path convert(String text) {
-            if (text.isEmpty()) {
+            Path directory = new ToPath().convert(text);
+            if (directory.toString().isEmpty()) {
                 throw new TypeConversionException("it is empty: name a directory");
             }
-            return Path.of(text);
+            return directory;
         }
     }
 
