@@ -805,6 +805,22 @@ paths:
         "500": { $ref: "#/components/responses/Failed" }
         "503": { $ref: "#/components/responses/WriteUnavailable" }
 
+  /bus:
+    get:
+      operationId: bus
+      tags: [operations]
+      summary: The bus, as NATS over WebSocket
+      description: Clients log in within NATS. An `Origin` must be the node's own, or one of `--bus-origins`.
+      security: []
+      responses:
+        "101": { description: The connection is a WebSocket to the bus. }
+        "403": { $ref: "#/components/responses/BusRefused" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "426": { $ref: "#/components/responses/BusRefused" }
+        "429": { $ref: "#/components/responses/BusRefused" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Busy" }
+
   /livez:
     get:
       operationId: livez
@@ -1698,6 +1714,15 @@ components:
             allOf:
               - $ref: "#/components/schemas/Problem"
               - properties: { code: { enum: [content-coded] } }
+    BusRefused:
+      description: "`origin-not-allowed` (403), `upgrade-required` (426), `too-many-connections` of one address (429)."
+      content:
+        application/problem+json:
+          schema:
+            title: BusRefusedProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [origin-not-allowed, upgrade-required, too-many-connections] } }
     HostNotAllowed:
       description: |
         A node that listens on loopback received a request for a name other than localhost. A web page could have pointed that name

@@ -28,6 +28,9 @@ final class ChildOutput {
     /** Logged by the server every two seconds until the other servers are connected. */
     private static final String WAITING = "Waiting for routing";
 
+    /** Logged at each start about the listener for WebSocket, which is on loopback only. */
+    private static final String PLAIN_WEB_SOCKET = "Websocket not configured with TLS";
+
     /** Matches the messages about a broken connection to another server that died or was stopped. */
     private static final Pattern ROUTE_BROKE = Pattern.compile(
             "\\S+ - rid:\\d+ - (Error flushing: .*|Route Error 'Stale Connection'|read error: .*|write error: .*"
@@ -123,6 +126,9 @@ final class ChildOutput {
     private static Level logLevel(LogLine line) {
         if (line.level().toInt() < Level.WARN.toInt()) {
             return line.level();
+        }
+        if (line.message().startsWith(PLAIN_WEB_SOCKET)) {
+            return Level.DEBUG;
         }
         if (ROUTE_BROKE.matcher(line.message()).matches()) {
             return Level.INFO;

@@ -35,6 +35,9 @@ final class ConfigText {
         out.value("pid_file", files.pidFile().toString());
         out.value("ports_file_dir", files.portsDirectory().toString());
         config.clientTls().ifPresent(tls -> out.clientTls(files));
+        if (config.hasLoopbackWebSocket()) {
+            out.webSocket();
+        }
         config.maxPayload().ifPresent(bytes -> out.line("max_payload: " + bytes));
         config.maxSubscriptions().ifPresent(limit -> out.line("max_subscriptions: " + limit));
         // The shortest that the server accepts. The supervisor waits less, then sends SIGTERM.
@@ -53,6 +56,19 @@ final class ConfigText {
         value("  key_file", files.clientKey().toString());
         value("  min_version", "1.2");
         line("  timeout: " + HANDSHAKE_SECONDS);
+        line("}");
+    }
+
+    /** Writes the same lines for each child: the server refuses a reload that changes them. */
+    private void webSocket() {
+        line("websocket {");
+        value("  host", "127.0.0.1");
+        line("  port: -1");
+        line("  no_tls: true");
+        // Proxies end a connection that is quiet for 50 or 60 s. After a client's data, the server omits one ping.
+        value("  ping_interval", "20s");
+        // No page has this origin, and requests without one pass.
+        line("  allowed_origins: " + quotedList(List.of("https://no-page.invalid")));
         line("}");
     }
 

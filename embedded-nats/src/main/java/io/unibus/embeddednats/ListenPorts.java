@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /** The ports on which a server listens, read from its ports file. */
-record ListenPorts(int clientPort, OptionalInt monitoringPort) {
+record ListenPorts(int clientPort, OptionalInt monitoringPort, OptionalInt webSocketPort) {
     /** Reads the ports file. Returns nothing while the file is incomplete. */
     static Optional<ListenPorts> parse(String json) {
         if (!json.stripTrailing().endsWith("}")) {
@@ -12,7 +12,9 @@ record ListenPorts(int clientPort, OptionalInt monitoringPort) {
         }
         OptionalInt monitoring = port(json, "monitoring");
         OptionalInt clients = port(json, "nats");
-        return clients.isPresent() ? Optional.of(new ListenPorts(clients.getAsInt(), monitoring)) : Optional.empty();
+        return clients.isPresent()
+                ? Optional.of(new ListenPorts(clients.getAsInt(), monitoring, port(json, "websocket")))
+                : Optional.empty();
     }
 
     private static OptionalInt port(String json, String name) {

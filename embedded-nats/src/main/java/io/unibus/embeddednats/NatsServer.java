@@ -121,6 +121,14 @@ public final class NatsServer implements AutoCloseable {
         return lifecycle.clients().orElseThrow(() -> new IllegalStateException("the server was not ready yet"));
     }
 
+    /**
+     * Returns the address of {@link ServerConfig.Builder#loopbackWebSocket} once the current child is ready. Each child
+     * has another port.
+     */
+    public Optional<HostPort> webSocketAddress() {
+        return lifecycle.webSocket();
+    }
+
     /** Returns the address of the child's HTTP monitoring, which {@link DebugMode} turns on. */
     public Optional<HostPort> monitoringAddress() {
         return lifecycle.monitoring();

@@ -13,6 +13,7 @@ public final class ServerConfig {
     private final String serverName;
     private final HostPort clients;
     private final Optional<ClientTls> clientTls;
+    private final boolean loopbackWebSocket;
     private final OptionalInt maxPayload;
     private final OptionalInt maxSubscriptions;
     private final Optional<Path> storeDirectory;
@@ -28,6 +29,7 @@ public final class ServerConfig {
         serverName = builder.serverName;
         clients = builder.clients;
         clientTls = builder.clientTls;
+        loopbackWebSocket = builder.loopbackWebSocket;
         maxPayload = builder.maxPayload;
         maxSubscriptions = builder.maxSubscriptions;
         storeDirectory = builder.storeDirectory;
@@ -56,6 +58,10 @@ public final class ServerConfig {
     /** Returns the initial certificate for clients; empty when they connect without TLS. */
     Optional<ClientTls> clientTls() {
         return clientTls;
+    }
+
+    boolean hasLoopbackWebSocket() {
+        return loopbackWebSocket;
     }
 
     OptionalInt maxPayload() {
@@ -108,6 +114,7 @@ public final class ServerConfig {
         private final String serverName;
         private HostPort clients = new HostPort("127.0.0.1", 0);
         private Optional<ClientTls> clientTls = Optional.empty();
+        private boolean loopbackWebSocket;
         private OptionalInt maxPayload = OptionalInt.empty();
         private OptionalInt maxSubscriptions = OptionalInt.empty();
         private Optional<Path> storeDirectory = Optional.empty();
@@ -134,6 +141,16 @@ public final class ServerConfig {
         /** Accepts clients only over TLS 1.2 or 1.3. {@link NatsServer#replaceClientTls} replaces the certificate. */
         public Builder clientTls(ClientTls value) {
             clientTls = Optional.of(value);
+            return this;
+        }
+
+        /**
+         * Also accepts clients over WebSocket, for a relay on this host: on 127.0.0.1, at {@link
+         * NatsServer#webSocketAddress}. They log in as other clients do, but without TLS, whatever {@link #clientTls}
+         * says. Web pages are refused, and quiet connections get a ping every 20 seconds.
+         */
+        public Builder loopbackWebSocket() {
+            loopbackWebSocket = true;
             return this;
         }
 

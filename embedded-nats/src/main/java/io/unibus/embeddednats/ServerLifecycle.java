@@ -32,6 +32,7 @@ final class ServerLifecycle {
     private Optional<String> serverId = Optional.empty();
     private Optional<HostPort> clients = Optional.empty();
     private Optional<HostPort> monitoring = Optional.empty();
+    private Optional<HostPort> webSocket = Optional.empty();
     private OptionalLong readySince = OptionalLong.empty();
     private Optional<Runnable> kill = Optional.empty();
     private boolean answering;
@@ -70,11 +71,16 @@ final class ServerLifecycle {
         });
     }
 
-    void ready(String id, HostPort clientAddress, Optional<HostPort> monitoringAddress) {
+    void ready(
+            String id,
+            HostPort clientAddress,
+            Optional<HostPort> monitoringAddress,
+            Optional<HostPort> webSocketAddress) {
         change(() -> {
             serverId = Optional.of(id);
             clients = Optional.of(clientAddress);
             monitoring = monitoringAddress;
+            webSocket = webSocketAddress;
             readySince = OptionalLong.of(nanoTime.getAsLong());
             answering = true;
             problem = "";
@@ -89,6 +95,7 @@ final class ServerLifecycle {
             kill = Optional.empty();
             serverId = Optional.empty();
             monitoring = Optional.empty();
+            webSocket = Optional.empty();
             readySince = OptionalLong.empty();
             answering = false;
         });
@@ -241,6 +248,10 @@ final class ServerLifecycle {
 
     Optional<HostPort> clients() {
         return read(() -> clients);
+    }
+
+    Optional<HostPort> webSocket() {
+        return read(() -> webSocket);
     }
 
     Optional<HostPort> monitoring() {

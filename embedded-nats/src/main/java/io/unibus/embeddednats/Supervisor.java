@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -338,15 +339,16 @@ final class Supervisor implements Runnable {
         return Optional.empty();
     }
 
+    private static Optional<HostPort> onLoopback(OptionalInt port) {
+        return port.isPresent() ? Optional.of(new HostPort("127.0.0.1", port.getAsInt())) : Optional.empty();
+    }
+
     private void ready(String serverId, ListenPorts ports, HostPort address) {
         everReady = true;
         inShortage = false;
         clientPort = ports.clientPort();
         tracker.ready(timing.nanoTime().getAsLong());
-        Optional<HostPort> monitoring = ports.monitoringPort().isPresent()
-                ? Optional.of(new HostPort("127.0.0.1", ports.monitoringPort().getAsInt()))
-                : Optional.empty();
-        lifecycle.ready(serverId, address, monitoring);
+        lifecycle.ready(serverId, address, onLoopback(ports.monitoringPort()), onLoopback(ports.webSocketPort()));
         log.info("nats-server {} is ready on {}", binary.version(), address);
     }
 

@@ -29,9 +29,9 @@ class ConfigQuotingTest {
     @Test
     void readsThePortsFileOnceItIsWhole() {
         assertThat(ListenPorts.parse("{\"nats\":[\"nats://[::1]:37087\"],\"monitoring\":[\"http://127.0.0.1:44833\"]}"))
-                .isEqualTo(Optional.of(new ListenPorts(37087, OptionalInt.of(44833))));
+                .isEqualTo(Optional.of(new ListenPorts(37087, OptionalInt.of(44833), OptionalInt.empty())));
         assertThat(ListenPorts.parse("{\"nats\":[\"nats://10.0.0.1:1\",\"nats://10.0.0.2:1\"]}\n"))
-                .isEqualTo(Optional.of(new ListenPorts(1, OptionalInt.empty())));
+                .isEqualTo(Optional.of(new ListenPorts(1, OptionalInt.empty(), OptionalInt.empty())));
         assertThat(ListenPorts.parse("{\"nats\":[\"nats://127.0.0.1:370")).isEmpty();
         assertThat(ListenPorts.parse("")).isEmpty();
     }

@@ -63,7 +63,7 @@ class LivenessMonitorTest {
     }
 
     private void ready(String serverId) {
-        lifecycle.ready(serverId, new HostPort("127.0.0.1", 4222), Optional.empty());
+        lifecycle.ready(serverId, new HostPort("127.0.0.1", 4222), Optional.empty(), Optional.empty());
     }
 
     private void check(Outcome next) {

@@ -110,7 +110,7 @@ class ServerLifecycleTest {
     @Test
     void awaitReadyWaitsWhileARequestIsPending() {
         launch(7);
-        lifecycle.ready("NME", new HostPort("127.0.0.1", 4222), Optional.empty());
+        lifecycle.ready("NME", new HostPort("127.0.0.1", 4222), Optional.empty(), Optional.empty());
         lifecycle.requestRestart("full disk");
         assertThat(notReady().reason()).isEqualTo(Reason.TIMED_OUT);
         lifecycle.suspend("no quorum");
@@ -121,7 +121,7 @@ class ServerLifecycleTest {
     void readyForBeginsWithReadyAndEndsWithTheChild() {
         launch(7);
         assertThat(lifecycle.readyFor()).isEmpty();
-        lifecycle.ready("NME", new HostPort("127.0.0.1", 4222), Optional.empty());
+        lifecycle.ready("NME", new HostPort("127.0.0.1", 4222), Optional.empty(), Optional.empty());
         assertThat(lifecycle.readyFor()).contains(NONE);
         now += 10;
         assertThat(lifecycle.readyFor()).contains(Duration.ofNanos(10));

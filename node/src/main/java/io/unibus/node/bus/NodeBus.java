@@ -4,6 +4,7 @@ import io.nats.client.Connection;
 import io.unibus.embeddednats.AuthCallout;
 import io.unibus.embeddednats.ClientTls;
 import io.unibus.embeddednats.ClusterConfig;
+import io.unibus.embeddednats.HostPort;
 import io.unibus.embeddednats.InstalledBinary;
 import io.unibus.embeddednats.LogLine;
 import io.unibus.embeddednats.MutualTls;
@@ -30,6 +31,7 @@ import io.unibus.node.bus.login.LoginGate;
 import io.unibus.node.bus.login.LoginPolicy;
 import io.unibus.node.bus.login.OpenLoginPolicy;
 import io.unibus.node.bus.system.ControlConnection;
+import io.unibus.node.bus.system.RelayedConnections;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.bus.system.ServerStatistics;
 import io.unibus.node.config.BusAuth;
@@ -103,6 +105,7 @@ public final class NodeBus implements AutoCloseable {
 
     private final HintPublisher hints = new HintPublisher(this::controlConnection);
     private final RevocationHints revocations = new RevocationHints(hints::publish);
+    private final RelayedConnections relayed = new RelayedConnections();
     private final NodeTls tls;
     private final ClusterTroubles troubles;
     /** Present for a single node. */
@@ -254,7 +257,7 @@ public final class NodeBus implements AutoCloseable {
                     .logListener(this::childSaid)
                     .build();
             AuthCalloutResponder responder = new AuthCalloutResponder(
-                    new CalloutJwtIssuer(issuer, clock), BusAccounts.PEERS, AuthRequest.PEER, gate);
+                    new CalloutJwtIssuer(issuer, clock), BusAccounts.PEERS, AuthRequest.PEER, gate, relayed);
             Consumer<Connection> services = connection -> {
                 responder.serve(connection);
                 fence.ifPresent(migration -> migration.serve(connection));
@@ -415,6 +418,7 @@ public final class NodeBus implements AutoCloseable {
         BusAccounts.of(sys, control, history).forEach(builder::account);
         return builder.link(BusAccounts.TO_HISTORIES)
                 .clients(config.nats())
+                .loopbackWebSocket()
                 .jetStream(config.dataDir().resolve("jetstream"))
                 .maxSubscriptions(MOST_SUBSCRIPTIONS)
                 .systemAccount(BusAccounts.SYS)
@@ -519,6 +523,15 @@ public final class NodeBus implements AutoCloseable {
     /** Returns the address for peers, as {@code nats://host:port} or {@code tls://host:port}. */
     public String clientUrl() {
         return urlOf(started().server());
+    }
+
+    /** Returns the present child's address for WebSocket; empty while there is none. */
+    public Optional<HostPort> webSocketAddress() {
+        return Optional.ofNullable(running).flatMap(now -> now.server().webSocketAddress());
+    }
+
+    public RelayedConnections relayed() {
+        return relayed;
     }
 
     public Optional<String> monitoringUrl() {

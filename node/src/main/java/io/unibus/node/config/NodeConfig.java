@@ -15,6 +15,7 @@ import org.slf4j.event.Level;
  *
  * @param httpNames the names at which clients may reach this node besides its address: host and port, or host for the
  *     scheme's default port
+ * @param busOrigins the sites, besides the node's own, whose pages may connect to the bus
  * @param admin the additional loopback address for this host's own commands; empty when {@code http} serves them
  * @param metricsToken lets whoever shows it read the metrics
  * @param cluster empty for a standalone node
@@ -32,6 +33,7 @@ public record NodeConfig(
         String name,
         HostPort http,
         List<String> httpNames,
+        List<WebOrigin> busOrigins,
         Optional<HostPort> admin,
         Optional<BearerToken> metricsToken,
         HostPort nats,
@@ -55,6 +57,7 @@ public record NodeConfig(
 
     public NodeConfig {
         httpNames = List.copyOf(httpNames);
+        busOrigins = List.copyOf(busOrigins);
         featureStates = Map.copyOf(featureStates);
     }
 

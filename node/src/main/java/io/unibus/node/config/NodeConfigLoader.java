@@ -70,6 +70,7 @@ public final class NodeConfigLoader {
                 option(NodeOption.NAME, hostName(), NodeConfigLoader::name),
                 http,
                 option(NodeOption.HTTP_NAMES, List.of(), NodeConfigLoader::httpNames),
+                option(NodeOption.BUS_ORIGINS, List.of(), WebOrigin::parseList),
                 option(NodeOption.ADMIN, defaultAdminListener(http), text -> Optional.of(loopbackAddress(text))),
                 option(NodeOption.METRICS_TOKEN, Optional.empty(), text -> Optional.of(BearerToken.in(Path.of(text)))),
                 nats,

@@ -25,6 +25,7 @@ public enum NodeOption {
             "none",
             "Host names that clients use in HTTP requests instead of the address of --http, for example behind a"
                     + " proxy."),
+    BUS_ORIGINS("ORIGIN,...", "none", "Other sites whose pages may connect to /bus, such as https://app.example."),
     ADMIN(
             "HOST:PORT",
             "a free port of 127.0.0.1 where --http does not include it",

@@ -2,8 +2,11 @@ package io.unibus.node.http;
 
 import dagger.Module;
 import dagger.Provides;
+import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
+import io.unibus.node.http.bus.BusUpgrade;
+import io.unibus.node.http.bus.SpliceBudget;
 import io.unibus.node.http.routes.ApiRoutes;
 import io.unibus.node.http.routes.HttpMetrics;
 import io.unibus.node.http.transport.HttpLimits;
@@ -28,8 +31,15 @@ public final class HttpModule {
 
     @Provides
     static RequestDispatcher dispatcher(
-            ApiRoutes routes, HttpMetrics metrics, LongSupplier nanoTime, InstantSource wallClock, NodeConfig config) {
-        return new RequestDispatcher(routes, metrics, nanoTime, wallClock, HttpLimits.DEFAULT, maxReadAge(config));
+            ApiRoutes routes,
+            NodeBus bus,
+            HttpMetrics metrics,
+            LongSupplier nanoTime,
+            InstantSource wallClock,
+            NodeConfig config) {
+        BusUpgrade upgrade = new BusUpgrade(bus, config, new SpliceBudget(), HttpLimits.DEFAULT);
+        return new RequestDispatcher(
+                routes, upgrade, metrics, nanoTime, wallClock, HttpLimits.DEFAULT, maxReadAge(config));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import io.undertow.util.StatusCodes;
+import io.unibus.node.http.bus.BusUpgrade;
 import io.unibus.node.http.exchange.ApiLevelHeader;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
@@ -45,6 +46,7 @@ final class RequestDispatcher implements HttpHandler {
             Problem.of(415, "content-coded", "Send the request body without a Content-Encoding.");
 
     private final RouteMatcher table;
+    private final BusUpgrade bus;
     private final HttpMetrics metrics;
     private final LongSupplier nanoTime;
     private final InstantSource wallClock;
@@ -60,6 +62,7 @@ final class RequestDispatcher implements HttpHandler {
      */
     RequestDispatcher(
             ApiRoutes routes,
+            BusUpgrade bus,
             HttpMetrics metrics,
             LongSupplier nanoTime,
             InstantSource wallClock,
@@ -67,6 +70,7 @@ final class RequestDispatcher implements HttpHandler {
             Duration maxReadAge) {
         this.maxReadAge = maxReadAge;
         this.table = new RouteMatcher(routes.table());
+        this.bus = bus;
         this.metrics = metrics;
         this.nanoTime = nanoTime;
         this.wallClock = wallClock;
@@ -101,6 +105,10 @@ final class RequestDispatcher implements HttpHandler {
         }
         if (ApiLevelHeader.read(exchange).isEmpty()) {
             AnswerSender.send(exchange, ApiLevelHeader.MALFORMED.answer(), limits);
+            return;
+        }
+        if (route.template().equals(ApiRoutes.BUS) && BusUpgrade.isRequested(exchange)) {
+            bus.handleRequest(exchange);
             return;
         }
         Map<String, String> parameters = match.get().parameters();

@@ -239,6 +239,7 @@ final class AnswerFieldsIT {
                     List.of("/", "/livez", "/readyz?verbose", "/status", "/metrics", "/openapi.yaml", "/nodes")) {
                 call(200, "GET " + path, "");
             }
+            call(426, "GET /bus", "");
             call(404, "DELETE /nodes/{node}", "", "absent");
             call(enforcing.http(), 200, "GET /status", "");
             call(URI.create(unready.url()), 503, "GET /readyz", "");

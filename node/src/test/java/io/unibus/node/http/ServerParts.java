@@ -16,6 +16,8 @@ import io.unibus.node.control.DenialCounter;
 import io.unibus.node.history.TestHistories;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.auth.CallerAuthenticator;
+import io.unibus.node.http.bus.BusUpgrade;
+import io.unibus.node.http.bus.SpliceBudget;
 import io.unibus.node.http.routes.ApiRoutes;
 import io.unibus.node.http.routes.HttpMetrics;
 import io.unibus.node.http.routes.OperatorRoutes;
@@ -57,6 +59,7 @@ public final class ServerParts {
                 "node-1",
                 http,
                 names,
+                List.of(),
                 Optional.empty(),
                 Optional.of(dataDir.resolve("metrics.token"))
                         .filter(Files::exists)
@@ -121,12 +124,23 @@ public final class ServerParts {
     }
 
     HttpServer server(HttpLimits limits, Duration maxReadAge) {
+        return server(limits, maxReadAge, new SpliceBudget());
+    }
+
+    public HttpServer server(HttpLimits limits, Duration maxReadAge, SpliceBudget splices) {
         return new HttpServer(
                 config.http(),
                 config.httpNames(),
                 config.admin(),
                 Optional.empty(),
-                new RequestDispatcher(routes, metrics, System::nanoTime, InstantSource.system(), limits, maxReadAge),
+                new RequestDispatcher(
+                        routes,
+                        new BusUpgrade(bus, config, splices, limits),
+                        metrics,
+                        System::nanoTime,
+                        InstantSource.system(),
+                        limits,
+                        maxReadAge),
                 limits);
     }
 }

@@ -4,6 +4,7 @@ import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.nats.client.support.JsonValue;
+import io.unibus.node.bus.system.RelayedConnections;
 import io.unibus.protocol.MalformedException;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
@@ -25,17 +26,20 @@ public final class AuthCalloutResponder {
     private final String account;
     private final String user;
     private final LoginPolicy policy;
+    private final RelayedConnections relayed;
 
     /**
      * @param account the account that admitted clients belong to
      * @param user the name of a configured user of that account; without one, a reload of the configuration would close
      *     the connections
      */
-    public AuthCalloutResponder(CalloutJwtIssuer issuer, String account, String user, LoginPolicy policy) {
+    public AuthCalloutResponder(
+            CalloutJwtIssuer issuer, String account, String user, LoginPolicy policy, RelayedConnections relayed) {
         this.issuer = issuer;
         this.account = account;
         this.user = user;
         this.policy = policy;
+        this.relayed = relayed;
     }
 
     /** Answers requests on a thread of the connection, until the connection is closed. */
@@ -46,7 +50,7 @@ public final class AuthCalloutResponder {
 
     private void answer(Connection connection, Message message) {
         try {
-            AuthRequest request = AuthRequest.parse(message.getData());
+            AuthRequest request = AuthRequest.parse(message.getData(), relayed);
             if (request.connection()
                     .serverId()
                     .equals(connection.getServerInfo().getServerId())) {

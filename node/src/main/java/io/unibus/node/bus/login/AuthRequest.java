@@ -6,12 +6,14 @@ import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
 import io.nats.client.support.JwtUtils;
 import io.unibus.node.bus.system.ConnectionId;
+import io.unibus.node.bus.system.RelayedConnections;
 import io.unibus.node.control.DenialReason;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.EndpointSignatures;
 import io.unibus.protocol.GrantRequest;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param serverName the name of the server, which is that of its node
  * @param userKey the user key that the server has generated for the answer
- * @param host the client's address
+ * @param host the client's address, also if this node relays its connection
  * @param user the user name that the client sent; after a reload, the name in the previous answer, {@link #PEER}
  * @param nkey the public key that the client claims to have; empty after a reload
  * @param signature the client's signature of {@code nonce}, in standard or URL-safe base64
@@ -50,18 +52,22 @@ public record AuthRequest(
      *
      * @throws MalformedException when it is not an authorization request
      */
-    static AuthRequest parse(byte[] data) {
+    static AuthRequest parse(byte[] data, RelayedConnections relayed) {
         try {
             JsonValue claims = JsonParser.parse(JwtUtils.getClaimBody(new String(data, StandardCharsets.US_ASCII)));
             JsonValue nats = JsonValueUtils.readObject(claims, "nats");
             JsonValue client = JsonValueUtils.readObject(nats, "client_info");
             JsonValue options = JsonValueUtils.readObject(nats, "connect_opts");
             JsonValue server = JsonValueUtils.readObject(nats, "server_id");
+            ConnectionId id = new ConnectionId(required(server, "id"), JsonValueUtils.readLong(client, "id", 0));
             return new AuthRequest(
-                    new ConnectionId(required(server, "id"), JsonValueUtils.readLong(client, "id", 0)),
+                    id,
                     text(server, "name").orElse(""),
                     required(nats, "user_nkey"),
-                    text(client, "host").orElse(""),
+                    relayed.addressOf(id)
+                            .map(InetAddress::getHostAddress)
+                            .or(() -> text(client, "host"))
+                            .orElse(""),
                     text(options, "user"),
                     text(options, "nkey"),
                     text(options, "sig"),

@@ -78,6 +78,11 @@ public final class OwnAuthorities {
         return name.equals("localhost") || IP_ADDRESS.matcher(name).matches();
     }
 
+    /** Returns whether a text is an IP address, one of version 6 in brackets. */
+    public static boolean isIpAddress(String text) {
+        return IP_ADDRESS.matcher(text).matches();
+    }
+
     private int port(String authority) {
         Matcher port = PORT.matcher(authority);
         if (port.find()) {

@@ -30,9 +30,13 @@ public record Problem(int status, String code, String detail, Consumer<JsonWrite
         };
     }
 
-    /** Returns the reason phrase of a status (RFC 9110, section 15). Undertow does not know that of 421. */
+    /** Returns the reason phrase of a status (RFC 9110, section 15). Undertow does not know those of 421 and 426. */
     public static String title(int status) {
-        return status == 421 ? "Misdirected Request" : StatusCodes.getReason(status);
+        return switch (status) {
+            case 421 -> "Misdirected Request";
+            case 426 -> "Upgrade Required";
+            default -> StatusCodes.getReason(status);
+        };
     }
 
     private void writeFields(JsonWriter json) {

@@ -4,6 +4,7 @@ import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.http.auth.CallerAuthenticator;
+import io.unibus.node.http.bus.BusUpgrade;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemException;
@@ -48,6 +49,9 @@ import javax.inject.Inject;
  * {@code openapi.yaml}; {@code AnswerFieldsIT} calls it once.
  */
 public final class ApiRoutes {
+    /** The path at which a request for WebSocket reaches the bus instead of its route's handler. */
+    public static final String BUS = "/bus";
+
     private final ControlPlane control;
     private final HistoryRoute histories;
     private final ListAnswers lists = new ListAnswers();
@@ -151,6 +155,7 @@ public final class ApiRoutes {
                         "/users/{endpoint}/revoke",
                         (caller, request) ->
                                 answerWith(200, control.revokeUser(caller, request.endpoint()), User::writeFields)),
+                new Route("GET", BUS, Route.Access.ANYONE, Route.Execution.IO, request -> BusUpgrade.required()),
                 new Route("GET", "/livez", Route.Access.ANYONE, Route.Execution.IO, operations::livez),
                 new Route("GET", "/readyz", Route.Access.ANYONE, operations::readyz),
                 new Route("GET", "/openapi.yaml", Route.Access.ANYONE, operations::openApi),

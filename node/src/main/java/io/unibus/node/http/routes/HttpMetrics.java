@@ -100,6 +100,10 @@ public final class HttpMetrics {
                 .help("Unplanned restarts of the nats-server child since the node started.")
                 .callback(gauge -> gauge.call(bus.restarts()))
                 .register(registry);
+        gauge(
+                "unibus_bus_websocket_connections",
+                "Connections to this node's bus through /bus, logged in or not.",
+                () -> bus.relayed().count());
         watchServer();
         GaugeWithCallback.builder()
                 .name("unibus_records")

@@ -21,7 +21,7 @@ public final class AddressQuota {
     }
 
     /** Takes an amount for a client. Returns false, and takes nothing, if the clients of its address would hold too much. */
-    synchronized boolean take(InetAddress client, long amount) {
+    public synchronized boolean take(InetAddress client, long amount) {
         if (client.isLoopbackAddress()) {
             return true;
         }
@@ -34,7 +34,7 @@ public final class AddressQuota {
     }
 
     /** Returns an amount that was taken for a client. */
-    synchronized void release(InetAddress client, long amount) {
+    public synchronized void release(InetAddress client, long amount) {
         held.computeIfPresent(key(client), (key, before) -> before > amount ? before - amount : null);
     }
 

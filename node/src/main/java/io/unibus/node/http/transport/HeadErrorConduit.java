@@ -33,20 +33,28 @@ final class HeadErrorConduit extends AbstractStreamSinkConduit<StreamSinkConduit
     /** True while the next bytes continue the body of an answer, which could look like a bare one. */
     private boolean midway;
 
+    private boolean off;
+
     private HeadErrorConduit(StreamSinkConduit next) {
         super(next);
     }
 
     /** Installs the conduit. Nothing may have been written to the connection. */
-    static void install(StreamConnection connection) {
-        connection
-                .getSinkChannel()
-                .setConduit(new HeadErrorConduit(connection.getSinkChannel().getConduit()));
+    static HeadErrorConduit install(StreamConnection connection) {
+        HeadErrorConduit conduit =
+                new HeadErrorConduit(connection.getSinkChannel().getConduit());
+        connection.getSinkChannel().setConduit(conduit);
+        return conduit;
+    }
+
+    /** Passes all further bytes on unchanged, since they are no longer HTTP. */
+    void switchOff() {
+        off = true;
     }
 
     @Override
     public int write(ByteBuffer source) throws IOException {
-        if (instead == null && !midway) {
+        if (instead == null && !midway && !off) {
             instead = replacement(source);
         }
         if (instead == null) {

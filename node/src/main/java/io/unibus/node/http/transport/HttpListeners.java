@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ import org.xnio.channels.AcceptingChannel;
 
 /**
  * Runs Undertow's listeners and their threads, as {@code io.undertow.Undertow} does, which has no hook for a new
- * connection: each gets a {@link HeadErrorConduit}. Not thread-safe.
+ * connection: each becomes one of the {@link ListenerConnections}. Not thread-safe.
  */
 public final class HttpListeners implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HttpListeners.class);
@@ -83,7 +82,8 @@ public final class HttpListeners implements AutoCloseable {
     public void open(HostPort listen, Optional<SSLContext> tls, HttpHandler handler) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(listen.host()), listen.port());
         HttpOpenListener http = new HttpOpenListener(buffers, httpOptions);
-        http.setRootHandler(handler);
+        ListenerConnections served = new ListenerConnections();
+        http.setRootHandler(served.upgradable(handler));
         ChannelListener<StreamConnection> opened = connection -> {
             InetAddress client =
                     connection.getPeerAddress(InetSocketAddress.class).getAddress();
@@ -92,9 +92,7 @@ public final class HttpListeners implements AutoCloseable {
                 IoUtils.safeClose(connection);
                 return;
             }
-            HeadErrorConduit.install(connection);
-            http.handleEvent(connection);
-            onClose(connection, () -> connections.release(client, 1));
+            served.serve(connection, http, () -> connections.release(client, 1));
         };
         if (tls.isPresent()) {
             UndertowXnioSsl ssl =
@@ -102,6 +100,7 @@ public final class HttpListeners implements AutoCloseable {
             accept(
                     "https",
                     http,
+                    served,
                     ssl,
                     ssl.createSslConnectionServer(
                             worker, address, ChannelListeners.openListenerAdapter(opened), socketOptions));
@@ -109,6 +108,7 @@ public final class HttpListeners implements AutoCloseable {
             accept(
                     "http",
                     http,
+                    served,
                     null,
                     worker.createStreamConnectionServer(
                             address, ChannelListeners.openListenerAdapter(opened), socketOptions));
@@ -126,28 +126,15 @@ public final class HttpListeners implements AutoCloseable {
         }
     }
 
-    /** Runs an action once when a connection is closed, or now if it is. */
-    private static void onClose(StreamConnection connection, Runnable action) {
-        AtomicBoolean done = new AtomicBoolean();
-        @Nullable ChannelListener<? super StreamConnection> before = connection.getCloseListener();
-        ChannelListener<StreamConnection> closed = closing -> {
-            if (done.compareAndSet(false, true)) {
-                action.run();
-            }
-            ChannelListeners.invokeChannelListener(closing, before);
-        };
-        connection.setCloseListener(closed);
-        if (!connection.isOpen() && done.compareAndSet(false, true)) {
-            action.run();
-        }
-    }
-
     private void accept(
             String protocol,
             HttpOpenListener http,
+            ListenerConnections served,
             @Nullable UndertowXnioSsl ssl,
-            AcceptingChannel<? extends StreamConnection> channel) {
+            AcceptingChannel<? extends StreamConnection> channel)
+            throws IOException {
         channels.add(channel);
+        served.limit(channel);
         infos.add(new ListenerInfo(protocol, channel.getLocalAddress(), http, ssl, channel));
         channel.resumeAccepts();
     }
