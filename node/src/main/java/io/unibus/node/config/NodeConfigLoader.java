@@ -428,7 +428,7 @@ public final class NodeConfigLoader {
     }
 
     private static boolean parseBoolean(String text) {
-        return switch (text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "1" -> true;
             case "false", "0" -> false;
             default -> throw new IllegalArgumentException("it must be true or false");

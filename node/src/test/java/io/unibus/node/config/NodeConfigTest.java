@@ -221,6 +221,13 @@ class NodeConfigTest {
     }
 
     @Test
+    void switchIsReadInAnyCase() throws IOException {
+        String file = file("insecure=True # in the lab\nhttp=0.0.0.0:8420\n");
+        assertThat(load(Map.of(NodeOption.CONFIG, file), NO_ENVIRONMENT).risks())
+                .hasSize(1);
+    }
+
+    @Test
     void keyWithTwoValuesIsRefusedWithBothLines() throws IOException {
         String file = file("bus-auth=enforce\nbus-auth=off\n");
         assertThat(refused(Map.of(NodeOption.CONFIG, file), NO_ENVIRONMENT).problems())
