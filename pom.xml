@@ -326,6 +326,12 @@
           <configuration>
             <argLine>@{coverage.jvm.arguments} ${test.jvm.arguments} ${test.jit.arguments}</argLine>
             <excludedGroups>${excluded.unit.tests}</excludedGroups>
+            <!-- No test finds a profile of the person who runs it. -->
+            <excludedEnvironmentVariables>UNIBUS_PROFILE</excludedEnvironmentVariables>
+            <environmentVariables>
+              <XDG_CONFIG_HOME>${project.build.directory}/test-home/config</XDG_CONFIG_HOME>
+              <XDG_STATE_HOME>${project.build.directory}/test-home/state</XDG_STATE_HOME>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
           </configuration>
@@ -337,6 +343,12 @@
           <configuration>
             <argLine>${test.jvm.arguments} ${test.jit.arguments}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
+            <!-- No test finds a profile of the person who runs it. -->
+            <excludedEnvironmentVariables>UNIBUS_PROFILE</excludedEnvironmentVariables>
+            <environmentVariables>
+              <XDG_CONFIG_HOME>${project.build.directory}/test-home/config</XDG_CONFIG_HOME>
+              <XDG_STATE_HOME>${project.build.directory}/test-home/state</XDG_STATE_HOME>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <useModulePath>false</useModulePath>
           </configuration>

@@ -91,8 +91,8 @@ public final class ControlPlaneClient {
     }
 
     /**
-     * Creates a client for several nodes of one cluster, such as {@link Profile#urls}. It asks another one when a node is
-     * down.
+     * Creates a client for several nodes of one cluster, such as {@link Profile#urls}. It begins with one that is ready, and
+     * asks another when that one is down.
      *
      * @param tls the trusted certificates; empty for the authorities of the Java platform
      * @throws MalformedException when there is no URL, or one is not that of a node
@@ -102,7 +102,7 @@ public final class ControlPlaneClient {
             throw new MalformedException("url", "the URL of a node is missing");
         }
         ControlPlaneClient client = of(urls.get(0), caller, tls);
-        client.addNodes(urls);
+        client.addAlternatives(urls);
         return client;
     }
 
@@ -127,8 +127,13 @@ public final class ControlPlaneClient {
         http.addNodes(nodes);
     }
 
-    /** Returns the node that is currently tried first. */
-    URI preferred() {
+    /** Adds nodes of the same cluster, and begins with one of all that is ready. */
+    void addAlternatives(List<URI> nodes) {
+        http.addAlternatives(nodes);
+    }
+
+    /** Returns the URL of the node that is tried first: after a request, the one that answered it. */
+    public URI preferred() {
         return http.preferred();
     }
 

@@ -4,6 +4,7 @@ import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.client.internal.profile.ProfileFile;
 import io.unibus.client.internal.profile.ProfilePlaces;
 import io.unibus.client.internal.profile.ProfileText;
+import io.unibus.client.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
@@ -62,7 +63,7 @@ public final class Profile {
         try {
             ProfileText text = ProfileFile.read(file);
             return new Profile(file, Identity.ofSeedText(text.seed()), text);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | UnclearTextException e) {
             throw new IdentityException(file + " is not a usable profile: " + e.getMessage());
         } catch (IOException e) {
             throw unreadable(file, e);
@@ -83,7 +84,7 @@ public final class Profile {
     /**
      * Saves a new profile, and creates missing directories.
      *
-     * @param urls of nodes of one bus, at least one
+     * @param urls of nodes of one bus, at least one; beside some with TLS, those without are left out
      * @param authorities the only ones to trust; empty for those of the Java platform
      * @throws IdentityException when the file exists, which is never overwritten, or cannot be written
      * @throws IllegalArgumentException when there is no URL, or one is not that of a node

@@ -184,7 +184,7 @@ public final class UnibusClientBuilder {
             throw new IllegalStateException("a state directory is missing: set one, or choose a stateless client");
         }
         ControlPlaneClient control = ControlPlaneClient.of(url, known, tls, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
-        control.addNodes(others);
+        control.addAlternatives(others);
         BusLink.Connector bus = NatsLink.connector(
                 new BusLogin(known, UnibusClientBuilder::warnOfForeignNonce), BusSubjects.inbox(known.endpoint()), tls);
         return connect(known, control, bus, openState(stateless ? null : directory), new ThreadRuntime(threads));

@@ -29,6 +29,7 @@ import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.cli.peer.IdentityCommand;
 import io.unibus.node.cli.peer.ListenCommand;
+import io.unibus.node.cli.peer.ProfileCommand;
 import io.unibus.node.cli.peer.RequestCommand;
 import io.unibus.node.cli.peer.RoomCommand;
 import io.unibus.node.cli.peer.SendCommand;
@@ -69,6 +70,7 @@ import picocli.CommandLine.Option;
         })
 final class RootCommand extends BaseCommand {
     private static final List<Class<?>> COMMANDS = List.of(
+            ProfileCommand.class,
             IdentityCommand.class,
             UserCommand.class,
             RoomCommand.class,

@@ -7,6 +7,7 @@ import io.unibus.client.internal.runtime.ClientFailures;
 import java.net.URI;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -23,6 +24,9 @@ public final class ClusterHttp {
     private final boolean requiresTls;
     /** The nodes in the order in which they are tried. */
     private List<NodeHttp> nodes;
+
+    /** True while there are several nodes, none of which is known to answer. */
+    private boolean isUndecided;
 
     public ClusterHttp(URI first, Function<URI, NodeHttp> connector) {
         this.connector = connector;
@@ -51,12 +55,33 @@ public final class ClusterHttp {
         nodes = List.copyOf(known);
     }
 
+    /** Adds nodes like {@link #addNodes}, and lets the next request begin with one of all that is ready. */
+    public synchronized void addAlternatives(List<URI> urls) {
+        addNodes(urls);
+        isUndecided = nodes.size() > 1;
+    }
+
     /** Returns the node that is tried first. */
     public synchronized URI preferred() {
         return nodes.get(0).url();
     }
 
-    private synchronized List<NodeHttp> orderedNodes() {
+    private List<NodeHttp> orderedNodes() {
+        List<NodeHttp> known;
+        synchronized (this) {
+            if (!isUndecided) {
+                return nodes;
+            }
+            known = nodes;
+        }
+        return putFirst(NodeRace.winnerOf(known));
+    }
+
+    private synchronized List<NodeHttp> putFirst(NodeHttp node) {
+        List<NodeHttp> reordered = new ArrayList<>(nodes);
+        Collections.rotate(reordered, -reordered.indexOf(node)); // those before it were slower, or silent
+        nodes = List.copyOf(reordered);
+        isUndecided = false;
         return nodes;
     }
 

@@ -3,10 +3,10 @@ package io.unibus.client.internal.profile;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.client.internal.text.SavedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
@@ -26,10 +26,7 @@ public final class ProfileFile {
     /** @throws IllegalArgumentException when the file holds no profile */
     public static ProfileText read(Path file) throws IOException {
         byte[] content = SecretFile.read(file, MAX_BYTES, () -> requirePrivate(file));
-        if (content.length > MAX_BYTES) {
-            throw new IllegalArgumentException("it is too long");
-        }
-        return ProfileText.parse(new String(content, StandardCharsets.UTF_8));
+        return ProfileText.parse(SavedText.decode(content, MAX_BYTES));
     }
 
     private static void requirePrivate(Path file) throws IOException {

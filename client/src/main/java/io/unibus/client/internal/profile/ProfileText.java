@@ -1,5 +1,9 @@
 package io.unibus.client.internal.profile;
 
+import io.unibus.client.internal.text.SavedText;
+import io.unibus.client.internal.text.Setting;
+import io.unibus.client.internal.text.SettingLines;
+import io.unibus.client.internal.text.UnclearTextException;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -10,7 +14,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,77 +37,54 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("it has no URL");
         }
+        if (urls.stream().map(URI::getScheme).distinct().count() > 1) { // a lost node must not end TLS
+            urls = urls.stream().filter(url -> url.getScheme().equals("https")).toList();
+        }
     }
 
-    public static ProfileText parse(String text) {
-        Map<String, String> settings = new HashMap<>();
+    /** @param text text from {@link SavedText} */
+    public static ProfileText parse(String text) throws UnclearTextException {
+        List<String> lines = new ArrayList<>(text.lines().map(SavedText::strip).toList());
         List<X509Certificate> authorities = new ArrayList<>();
-        List<String> lines = text.lines().map(String::strip).toList();
-        requireKnownVersion(lines);
-        int next = 0;
-        while (next < lines.size()) {
-            String line = lines.get(next++);
-            if (line.equals(BEGIN)) {
-                int length = lines.subList(next, lines.size()).indexOf(END);
-                authorities.add(certificate(lines.subList(next, next + Math.max(length, 0)), next));
-                next += length + 1;
-            } else if (!line.isEmpty() && !line.startsWith("#")) {
-                put(settings, line, next);
+        for (int begin = lines.indexOf(BEGIN); begin >= 0; begin = lines.indexOf(BEGIN)) {
+            int end = begin + Math.max(lines.subList(begin, lines.size()).indexOf(END), 1);
+            authorities.add(certificate(lines.subList(begin + 1, end), begin + 1));
+            Collections.fill(lines.subList(begin, end + 1), ""); // keeps the numbers of the other lines
+        }
+        Map<String, Setting> settings = SettingLines.parse(String.join("\n", lines));
+        requireKnownVersion(settings);
+        for (Setting setting : settings.values()) {
+            if (!KEYS.contains(setting.key())) {
+                throw new IllegalArgumentException(
+                        "line " + setting.line() + " is none of version=, seed=, urls= and a certificate");
             }
         }
-        List<URI> urls = Arrays.stream(required(settings, "urls").split("[,\\s]+"))
+        List<URI> urls = Arrays.stream(required(settings, "urls").split("[,\\s]+", -1))
                 .filter(url -> !url.isEmpty())
                 .map(ProfileText::url)
                 .toList();
         return new ProfileText(required(settings, "seed"), urls, authorities);
     }
 
-    /** Looks at the version before all else, since another one may have any form. */
-    private static void requireKnownVersion(List<String> lines) {
-        String version = lines.stream()
-                .filter(line -> keyOf(line).equals("version"))
-                .map(ProfileText::valueOf)
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        lines.stream().anyMatch(line -> line.startsWith("SU"))
-                                ? "it is the seed file of an identity, which --identity takes"
-                                : "it has no line version=" + VERSION));
+    private static void requireKnownVersion(Map<String, Setting> settings) throws UnclearTextException {
+        if (!settings.containsKey("version") && settings.keySet().stream().anyMatch(key -> key.startsWith("SU"))) {
+            throw new IllegalArgumentException("it is the seed file of an identity, which --identity takes");
+        }
+        String version = required(settings, "version");
         if (!version.equals(VERSION)) {
             throw new IllegalArgumentException(
                     version.matches("[1-9]\\d{0,5}")
                             ? "it has version " + version + ", which needs a newer unibus"
-                            : "its version is not a number");
+                            : "its version is not a number from 1");
         }
     }
 
-    private static void put(Map<String, String> settings, String line, int number) {
-        String key = keyOf(line);
-        if (!KEYS.contains(key)) {
-            throw new IllegalArgumentException(
-                    "line " + number + " is none of version=, seed=, urls= and a certificate");
-        }
-        if (settings.put(key, valueOf(line)) != null) {
-            throw new IllegalArgumentException("line " + number + " repeats " + key);
-        }
-    }
-
-    private static String keyOf(String line) {
-        return line.substring(0, Math.max(line.indexOf('='), 0)).strip();
-    }
-
-    /** Returns the value without a comment and quotes. No value holds a quote or a number sign. */
-    private static String valueOf(String line) {
-        return line.substring(line.indexOf('=') + 1)
-                .replaceAll("\\s#.*|[\"']", "")
-                .strip();
-    }
-
-    private static String required(Map<String, String> settings, String key) {
-        String value = settings.get(key);
-        if (value == null) {
+    private static String required(Map<String, Setting> settings, String key) throws UnclearTextException {
+        Setting setting = settings.get(key);
+        if (setting == null) {
             throw new IllegalArgumentException("it has no line " + key + "=");
         }
-        return value;
+        return setting.value();
     }
 
     private static URI url(String text) {
@@ -120,7 +101,7 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
                 || url.getRawUserInfo() != null
                 || url.getRawQuery() != null
                 || url.getRawFragment() != null
-                || url.toString().matches(".*[,'].*")) {
+                || url.toString().contains(",")) {
             throw malformedUrl();
         }
         return URI.create(url.toString().replaceFirst("/$", ""));

@@ -62,7 +62,8 @@ public final class ClusterCommand extends BaseCommand {
                     () -> out().println("removed node " + name + " from the cluster; waiting for the others to take"
                             + " over its replicas"));
             out().flush();
-            JsonObject cluster = new ReplicaTakeover(name, statusClient(identity)::status).await(TAKEOVER_LIMIT);
+            JsonObject cluster = new ReplicaTakeover(name, () -> client.request("GET", "/status", new byte[0]))
+                    .await(TAKEOVER_LIMIT);
             if (!json.isSet()) {
                 StatusCommand.printSummary(cluster, out());
             }

@@ -1,10 +1,11 @@
 package io.unibus.node.cli.operator;
 
-import io.unibus.client.Identity;
+import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.StatusClient;
+import io.unibus.node.cli.options.AdminOptions;
 import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.cli.options.NodeAddress;
-import io.unibus.node.cli.options.NodeChoice;
+import io.unibus.node.cli.options.Peer;
 import io.unibus.node.cli.terminal.PrintableText;
 import io.unibus.node.cli.terminal.TableWidth;
 import io.unibus.node.cli.terminal.TextTable;
@@ -15,14 +16,12 @@ import io.unibus.protocol.MalformedException;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,17 +38,12 @@ import picocli.CommandLine.Option;
             "  unibus status",
             "  unibus status --data-dir /var/lib/unibus --json",
             "  unibus status --denials",
+            "  unibus status --profile default",
             "  unibus status --url https://10.0.0.2:8420 --ca ca.pem --identity admin.seed"
         })
 public final class StatusCommand extends BaseCommand implements Callable<Integer> {
     @Mixin
-    private final NodeChoice choice = new NodeChoice();
-
-    @Option(
-            names = "--identity",
-            paramLabel = "FILE",
-            description = "Seed file of an admin; needed to ask a node on another host.")
-    private @Nullable Path identity;
+    private final AdminOptions options = new AdminOptions();
 
     @Option(
             names = "--denials",
@@ -65,15 +59,23 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
 
     @Override
     public Integer call() {
-        NodeAddress asked = choice.addressPreferringUrl(); // scripts for version 0.0 may give both
-        byte[] answer = new StatusClient(
-                        asked.url(), Optional.ofNullable(identity).map(Identity::load), asked.trust())
-                .status();
-        JsonObject status = parse(asked.publicUrl(), answer);
+        Optional<Peer> admin = options.named();
+        if (admin.isPresent()) {
+            NodeAddress nodes = admin.get().node();
+            ControlPlaneClient client = admin.get().control();
+            byte[] answer = client.request("GET", "/status", new byte[0]);
+            return print(nodes.others().isEmpty() ? nodes.publicUrl() : client.preferred(), answer);
+        }
+        NodeAddress asked = options.node().addressPreferringUrl(); // scripts for version 0.0 may give both
+        return print(asked.publicUrl(), new StatusClient(asked.url(), Optional.empty(), asked.trust()).status());
+    }
+
+    private int print(URI asked, byte[] answer) {
+        JsonObject status = parse(asked, answer);
         if (json) {
             out().println(new String(answer, StandardCharsets.UTF_8));
         } else {
-            printNode(asked.publicUrl(), status);
+            printNode(asked, status);
             status.object("cluster").ifPresent(this::printCluster);
             if (denials) {
                 printDenials(status);

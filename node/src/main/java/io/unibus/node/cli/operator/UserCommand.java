@@ -1,61 +1,39 @@
 package io.unibus.node.cli.operator;
 
-import io.unibus.client.HostUser;
-import io.unibus.node.NodeStore;
-import io.unibus.node.audit.AskedChange;
-import io.unibus.node.audit.AuditLog;
-import io.unibus.node.bus.ControlAccount;
+import io.unibus.client.ClientException;
+import io.unibus.node.cli.options.AdminOptions;
 import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.cli.options.JsonOption;
-import io.unibus.node.cli.options.SourceNote;
-import io.unibus.node.cli.options.StoreChoice;
+import io.unibus.node.cli.options.Peer;
 import io.unibus.node.cli.options.UserReference;
+import io.unibus.node.cli.terminal.PrintableText;
 import io.unibus.node.cli.terminal.TableWidth;
 import io.unibus.node.cli.terminal.TextTable;
-import io.unibus.node.host.DataDirectory;
-import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
+import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
-import io.unibus.store.Outcome;
-import io.unibus.store.Rejection;
-import io.unibus.store.Store;
-import io.unibus.store.StoreChange;
-import io.unibus.store.UserLookup;
-import io.unibus.store.UserStore;
-import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/**
- * {@code unibus user}: manages the allowlist directly in the store. A database on this host is opened whether or not the node
- * runs; the buckets of a cluster are reached through a node that runs here.
- */
+/** {@code unibus user}: manages the allowlist, in the store of a node on this host or over HTTP as an admin. */
 @Command(
         name = "user",
-        description = "Manage the allowlist on the host of a node, directly in its store, whether the node runs or"
-                + " not. In a cluster, the node must run.",
+        description = "Manage the allowlist: from anywhere with the --profile or --identity of an admin, or without"
+                + " them on the host of a node, directly in its store, whether the node runs or not. In a cluster, the"
+                + " node must run.",
         subcommands = {
             UserCommand.Add.class,
             UserCommand.ListAll.class,
@@ -67,33 +45,14 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  unibus user add U... --handle alice --admin",
-            "  unibus user list",
+            "  unibus user list --profile default",
             "  unibus user revoke alice --data-dir /var/lib/unibus"
         })
 public final class UserCommand extends BaseCommand {
-    private static final Duration OP_TIMEOUT = Duration.ofSeconds(5);
-
-    /** The longest time that a command waits for all rooms of a cluster to be read. */
-    private static final Duration ROOMS_TIMEOUT = Duration.ofMinutes(1);
-
-    /** The longest time that a command waits for a node that joins its cluster. */
-    private static final Duration START_LIMIT = Duration.ofSeconds(30);
-
-    private static final Duration START_POLL = Duration.ofMillis(100);
-
-    /** A subcommand that opens the store and prints users. */
-    abstract static class OnStore extends BaseCommand {
-        @Option(
-                names = "--data-dir",
-                converter = ArgumentConverters.ToDirectory.class,
-                paramLabel = "DIR",
-                defaultValue = "${env:UNIBUS_DATA_DIR:-./unibus-data}",
-                description = "Data directory of the node. Default: UNIBUS_DATA_DIR, or ./unibus-data.")
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private Path dataDir;
-
+    /** A subcommand that reaches the allowlist and prints users. */
+    abstract static class OnAllowlist extends BaseCommand {
         @Mixin
-        private final SourceNote source = new SourceNote();
+        private final AdminOptions options = new AdminOptions();
 
         @Mixin
         final JsonOption json = new JsonOption();
@@ -101,130 +60,18 @@ public final class UserCommand extends BaseCommand {
         @Mixin
         final TableWidth width = new TableWidth();
 
-        /** Runs work on the open store. If there is none, creates it when {@code create} is set, and fails otherwise. */
-        final <T> T onStore(boolean create, Function<UserStore, T> work) {
-            return onStore(create, work, path -> {
-                try (UserStore store = NodeStore.open(path, OP_TIMEOUT)) {
-                    return work.apply(store);
-                }
-            });
-        }
-
-        /** Runs work that only reads, and so does not upgrade the schema of a database. */
-        final <T> T reading(Function<UserLookup, T> work) {
-            return onStore(false, work::apply, path -> {
-                try (UserLookup users = NodeStore.openUserLookup(path, OP_TIMEOUT)) {
-                    return work.apply(users);
-                }
-            });
-        }
-
-        /** Runs work that reads rooms too, for which a large cluster takes much longer than for its users. */
-        final <T> T readingRooms(Function<Store, T> work) {
-            Path path = dataDir.toAbsolutePath().normalize();
-            Optional<DataDirectory.RunningNode> replicated = StoreChoice.clusterNodeIn(path);
-            if (replicated.isEmpty()) {
-                return onFile(path, false, directory -> {
-                    try (Store store = NodeStore.open(directory, OP_TIMEOUT)) {
-                        return work.apply(store);
-                    }
-                });
+        final Allowlist allowlist() {
+            Optional<Peer> admin = options.named();
+            if (admin.isPresent()) {
+                return new RemoteAllowlist(admin.get().control());
             }
-            try (ControlAccount account = StoreChoice.logIn(replicated.get());
-                    Store store = NodeStore.openReplicated(account::connection, ROOMS_TIMEOUT)) {
-                return work.apply(store);
+            if (options.node().isGiven("--url") || options.node().isGiven("--ca")) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(),
+                        "an admin is missing for a node on another host: give --profile NAME, as saved by `unibus join`,"
+                                + " or --identity FILE");
             }
-        }
-
-        private <T> T onStore(boolean create, Function<UserStore, T> inCluster, Function<Path, T> inDirectory) {
-            Path path = dataDir.toAbsolutePath().normalize();
-            if (StoreChoice.isOfCluster(path) && Files.exists(path)) {
-                DataDirectory.open(path).close(); // refuses at once whoever is not its owner
-            }
-            if (create) {
-                awaitNode(path);
-            }
-            Optional<DataDirectory.RunningNode> replicated = StoreChoice.clusterNodeIn(path);
-            source.tell(
-                    spec,
-                    replicated.isPresent()
-                            ? "using the store of the cluster, through the node in " + path
-                            : "using " + path.resolve("unibus.db"));
-            return replicated.isPresent()
-                    ? onCluster(path, replicated.get(), inCluster)
-                    : onFile(path, create, inDirectory);
-        }
-
-        /** Waits for a node that was just started and joins its cluster: the first admin is made right after that. */
-        private void awaitNode(Path path) {
-            long deadline = System.nanoTime() + START_LIMIT.toNanos();
-            boolean told = false;
-            while (StoreChoice.isOfCluster(path)
-                    && DataDirectory.findRunning(path).isEmpty()
-                    && System.nanoTime() - deadline < 0) {
-                if (!told) {
-                    spec.commandLine()
-                            .getErr()
-                            .println("unibus: waiting up to " + START_LIMIT.toSeconds() + " s for the node in " + path
-                                    + " to be ready");
-                    told = true;
-                }
-                LockSupport.parkNanos(START_POLL.toNanos());
-            }
-        }
-
-        private <T> T onFile(Path path, boolean create, Function<Path, T> work) {
-            NodeStore.requireOfRunningNode(path.resolve("unibus.db"));
-            boolean exists = Files.exists(path.resolve("unibus.db"));
-            if (StoreChoice.isOfCluster(path)) { // the node would not read an allowlist in a file
-                throw new FatalException(
-                        ExitCode.UNAVAILABLE,
-                        "the node in " + path + " is not ready, and its allowlist is in the cluster: start the"
-                                + " node, or run this command on the host of a running node");
-            }
-            if (!create && !exists) {
-                throw new FatalException(
-                        ExitCode.CONFIGURATION,
-                        "there is no store in " + path + ": name the node's data directory with --data-dir");
-            }
-            try (DataDirectory directory = DataDirectory.open(path)) {
-                T result = work.apply(directory.path());
-                if (!exists) { // shows a mistyped directory, where the node does not look
-                    spec.commandLine().getErr().println("created a new store in " + path);
-                }
-                return result;
-            }
-        }
-
-        private static <T> T onCluster(Path path, DataDirectory.RunningNode node, Function<UserStore, T> work) {
-            DataDirectory.open(path).close(); // or root would write into another user's directory
-            try (ControlAccount account = StoreChoice.logIn(node);
-                    UserStore store = NodeStore.openReplicatedUsers(account::connection, OP_TIMEOUT)) {
-                return work.apply(store);
-            }
-        }
-
-        /** Changes the allowlist, and writes the request and its result to the audit log of the data directory. */
-        final User changeWithAudit(AskedChange asked, Supplier<Outcome<User>> change) {
-            try {
-                Outcome<User> outcome = change.get();
-                audit(
-                        asked,
-                        outcome instanceof Outcome.Refused<User> refused
-                                ? refused.rejection().code()
-                                : AskedChange.DONE);
-                return valueOf(outcome);
-            } catch (OutcomeUnknownException e) {
-                audit(asked, "outcome-unknown");
-                throw e;
-            }
-        }
-
-        private void audit(AskedChange asked, String answer) {
-            String user = HostUser.name();
-            try (AuditLog auditLog = AuditLog.ofCommand(dataDir.toAbsolutePath().normalize(), Clock.systemUTC())) {
-                auditLog.asked(new AskedChange.Asker("host", "host", user), asked, answer, OptionalLong.empty());
-            }
+            return new HostAllowlist(options.node(), spec.commandLine().getErr());
         }
 
         final TextTable userTable() {
@@ -250,7 +97,7 @@ public final class UserCommand extends BaseCommand {
             name = "add",
             description = "Put an endpoint on the allowlist.",
             footer = {"", "Example:", "  unibus user add U... --handle alice --admin"})
-    static final class Add extends OnStore {
+    static final class Add extends OnAllowlist {
         @Parameters(
                 paramLabel = "ENDPOINT",
                 converter = ArgumentConverters.ToEndpoint.class,
@@ -273,9 +120,7 @@ public final class UserCommand extends BaseCommand {
         @Override
         public void run() {
             UserRole role = admin ? UserRole.ADMIN : UserRole.MEMBER;
-            AskedChange asked = AskedChange.ofUser(StoreChange.Kind.USER_ADDED, endpoint, Optional.of(role.toString()));
-            User user = User.active(endpoint, handle, role, now());
-            print(onStore(true, store -> changeWithAudit(asked, () -> store.addUser(user))));
+            print(allowlist().add(new AddUserRequest(endpoint, handle, role)));
             if (admin) {
                 spec.commandLine()
                         .getErr()
@@ -289,10 +134,10 @@ public final class UserCommand extends BaseCommand {
             name = "list",
             description = "List all users, active and revoked.",
             footer = {"", "Example:", "  unibus user list --json"})
-    static final class ListAll extends OnStore {
+    static final class ListAll extends OnAllowlist {
         @Override
         public void run() {
-            List<User> users = reading(UserLookup::users);
+            List<User> users = allowlist().list();
             json.print(out(), users, User::writeFields, () -> {
                 TextTable table = userTable();
                 users.forEach(user -> addRow(table, user, width.id(user.endpoint())));
@@ -302,7 +147,7 @@ public final class UserCommand extends BaseCommand {
     }
 
     /** A subcommand about one existing user. */
-    abstract static class OnUser extends OnStore {
+    abstract static class OnUser extends OnAllowlist {
         @Parameters(
                 index = "0",
                 paramLabel = "USER",
@@ -319,10 +164,7 @@ public final class UserCommand extends BaseCommand {
     static final class Show extends OnUser {
         @Override
         public void run() {
-            print(reading(users -> {
-                Endpoint endpoint = user.in(users);
-                return users.findUser(endpoint).orElseThrow(() -> refused(new Rejection.UserNotFound(endpoint)));
-            }));
+            print(allowlist().find(user));
         }
     }
 
@@ -341,12 +183,7 @@ public final class UserCommand extends BaseCommand {
 
         @Override
         public void run() {
-            print(onStore(false, store -> rename(store, user.in(store))));
-        }
-
-        private User rename(UserStore store, Endpoint endpoint) {
-            AskedChange asked = AskedChange.ofUser(StoreChange.Kind.USER_CHANGED, endpoint, Optional.empty());
-            return changeWithAudit(asked, () -> store.renameUser(endpoint, handle, now()));
+            print(allowlist().rename(user, handle));
         }
     }
 
@@ -358,11 +195,13 @@ public final class UserCommand extends BaseCommand {
     static final class Revoke extends OnUser {
         @Override
         public void run() {
-            User revoked = onStore(false, store -> revoke(store, user.in(store)));
+            Allowlist allowlist = allowlist();
+            User revoked = allowlist.revoke(user);
             List<RevokedMembership> rooms;
             try {
-                rooms = readingRooms(store -> RevokedMembership.allOf(revoked.endpoint(), store));
-            } catch (StoreException | FatalException e) { // the revocation holds, which the exit code must say
+                rooms = allowlist.roomsOf(revoked.endpoint());
+            } catch (StoreException | FatalException | ClientException e) {
+                // The revocation holds, which the exit code must say.
                 print(revoked);
                 tell("the user is revoked, but its rooms cannot be listed now: " + e.getMessage());
                 return;
@@ -382,11 +221,10 @@ public final class UserCommand extends BaseCommand {
                         + " left without an owner, so nobody can remove members or replace the key there. To do:"
                         + " let the members move to a new room, and run `unibus room delete ROOM` as an admin");
             }
-        }
-
-        private User revoke(UserStore store, Endpoint endpoint) {
-            AskedChange asked = AskedChange.ofUser(StoreChange.Kind.USER_REVOKED, endpoint, Optional.empty());
-            return changeWithAudit(asked, () -> store.revokeUser(endpoint, now()));
+            if (rooms.stream().anyMatch(RevokedMembership::mayBeOwnerless)) {
+                tell(
+                        "the user owned rooms: the same command on the host of a node shows whether they have other owners");
+            }
         }
 
         private void printRooms(List<RevokedMembership> rooms) {
@@ -396,33 +234,14 @@ public final class UserCommand extends BaseCommand {
             TextTable table = new TextTable("ROOM", "SUBJECT", "ROLE", "OWNERS LEFT");
             for (RevokedMembership listed : rooms) {
                 MemberRoom room = listed.room();
-                table.row(
-                        room.roomId(),
-                        room.subject(),
-                        room.role(),
-                        listed.isOwnerless() ? "none" : listed.ownersLeft());
+                table.row(room.roomId(), room.subject(), room.role(), listed.ownersLeftText());
             }
             out().println();
             table.print(out());
         }
 
         private void tell(String message) {
-            spec.commandLine().getErr().println("unibus: " + message);
+            spec.commandLine().getErr().println(PrintableText.of("unibus: " + message));
         }
-    }
-
-    private static Instant now() {
-        return Clock.systemUTC().instant().truncatedTo(ChronoUnit.MILLIS);
-    }
-
-    private static <T> T valueOf(Outcome<T> outcome) {
-        if (outcome instanceof Outcome.Refused<T> refused) {
-            throw refused(refused.rejection());
-        }
-        return ((Outcome.Done<T>) outcome).value();
-    }
-
-    private static FatalException refused(Rejection rejection) {
-        return new FatalException(ExitCode.UNEXPECTED, rejection.detail() + " (" + rejection.code() + ")");
     }
 }

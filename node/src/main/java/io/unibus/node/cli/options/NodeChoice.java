@@ -30,7 +30,6 @@ public final class NodeChoice {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            defaultValue = "${env:UNIBUS_URL}",
             converter = ArgumentConverters.ToNodeUrl.class,
             description =
                     "The node to ask. Default: UNIBUS_URL, those of the profile, or the node that runs in --data-dir.")
@@ -58,8 +57,8 @@ public final class NodeChoice {
      */
     public NodeAddress address() {
         refuseBoth("--url", "--data-dir", "the node to ask");
-        URI named = url;
-        if (named != null && !isGiven("--data-dir")) {
+        URI named = isGiven("--data-dir") ? null : namedUrl();
+        if (named != null) {
             return announce(NodeAddress.of(named, ca), "");
         }
         Path directory = directory();
@@ -96,7 +95,7 @@ public final class NodeChoice {
     /** Returns the address like {@link #address}, but ignores {@code --data-dir} beside {@code --url}. */
     public NodeAddress addressPreferringUrl() {
         URI named = url;
-        return named != null && isGiven("--url") ? announce(NodeAddress.of(named, ca), "") : address();
+        return named != null ? announce(NodeAddress.of(named, ca), "") : address();
     }
 
     /**
@@ -107,7 +106,7 @@ public final class NodeChoice {
         if (isGiven("--data-dir")) {
             return address();
         }
-        URI named = option.isGiven() && !isGiven("--url") ? null : url; // an option counts for more than UNIBUS_URL
+        URI named = option.isGiven() ? url : namedUrl(); // an option counts for more than UNIBUS_URL
         List<URI> urls = named == null
                 ? profile.urls()
                 : List.of(URI.create(named.toString().replaceFirst("/$", "")));
@@ -132,6 +131,21 @@ public final class NodeChoice {
         return address();
     }
 
+    /** Returns the URL of the option, or else of UNIBUS_URL, which is not read before it is needed. */
+    private @Nullable URI namedUrl() {
+        String variable = System.getenv().getOrDefault("UNIBUS_URL", "");
+        try {
+            return url != null || variable.isEmpty() ? url : new ArgumentConverters.ToNodeUrl().convert(variable);
+        } catch (CommandLine.TypeConversionException e) {
+            throw new CommandLine.ParameterException(command.commandLine(), "UNIBUS_URL: " + e.getMessage(), e);
+        }
+    }
+
+    /** Prints which node or store is used, on a terminal or with {@code --verbose}. */
+    public void tell(String message) {
+        source.tell(command, message);
+    }
+
     /** Returns the data directory on this host. */
     public Path directory() {
         return Optional.ofNullable(dataDir).orElse(DEFAULT_DIRECTORY);
@@ -145,7 +159,7 @@ public final class NodeChoice {
     }
 
     private NodeAddress announce(NodeAddress address, String where) {
-        source.tell(command, "asking " + address.publicUrl() + where);
+        tell("asking " + address.publicUrl() + where);
         return address;
     }
 

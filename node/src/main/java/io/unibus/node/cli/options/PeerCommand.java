@@ -5,10 +5,8 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
 import io.unibus.client.StateDirectory;
-import io.unibus.client.StatusClient;
 import io.unibus.client.UnibusClientBuilder;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -37,12 +35,6 @@ public abstract class PeerCommand extends BaseCommand {
     /** Returns the builder of a client of the bus, for the rooms that the command names. */
     protected final UnibusClientBuilder bus(Identity identity, ClientListener listener) {
         return peer().bus().identity(identity).onlyNamedRooms().listener(listener);
-    }
-
-    /** Returns a client for the status of the chosen node. */
-    protected final StatusClient statusClient(Identity identity) {
-        return new StatusClient(
-                peer().node().url(), Optional.of(identity), peer().node().trust());
     }
 
     /** Runs an action on rooms with the state directory open, where their verified chains are kept, and returns its result. */

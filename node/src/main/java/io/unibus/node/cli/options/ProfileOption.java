@@ -33,7 +33,7 @@ public final class ProfileOption {
     }
 
     /** Refuses an empty name, as a script gives it for an unset variable: it must not mean the default profile. */
-    static final class ToFile implements ITypeConverter<Path> {
+    public static final class ToFile implements ITypeConverter<Path> {
         @Override
         public Path convert(String text) {
             if (text.isBlank()) {

@@ -16,9 +16,14 @@ public final class UserReference {
     /** Matches text that is meant as a key, even a mistyped one or a private seed: it is never looked up as a handle. */
     private static final Pattern KEY = Pattern.compile("S?U[A-Z2-7]{54,}", Pattern.CASE_INSENSITIVE);
 
-    private final Function<UserLookup, Endpoint> search;
+    private final Function<HandleSearch, Endpoint> search;
 
-    private UserReference(Function<UserLookup, Endpoint> search) {
+    /** Finds the users who have a handle, regardless of its case. */
+    public interface HandleSearch {
+        List<User> usersNamed(Handle handle);
+    }
+
+    private UserReference(Function<HandleSearch, Endpoint> search) {
         this.search = search;
     }
 
@@ -38,10 +43,15 @@ public final class UserReference {
 
     /** @throws FatalException when no user has the handle, or several have it */
     public Endpoint in(UserLookup store) {
-        return search.apply(store);
+        return among(store::usersNamed);
     }
 
-    private static Endpoint find(UserLookup store, Handle handle) {
+    /** @throws FatalException when no user has the handle, or several have it */
+    public Endpoint among(HandleSearch users) {
+        return search.apply(users);
+    }
+
+    private static Endpoint find(HandleSearch store, Handle handle) {
         List<User> users = store.usersNamed(handle);
         if (users.size() == 1) {
             return users.get(0).endpoint();

@@ -7,8 +7,6 @@ import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.cli.terminal.TextTable;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
-import io.unibus.protocol.Member;
-import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
@@ -35,7 +33,7 @@ import picocli.CommandLine.Parameters;
             RoomCommand.Create.class,
             RoomCommand.ListMine.class,
             RoomCommand.Show.class,
-            RoomCommand.Invite.class,
+            RoomInviteCommand.class,
             RoomCommand.Members.class,
             RoomCommand.Remove.class,
             RoomCommand.Rekey.class,
@@ -47,9 +45,9 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  unibus room create --identity alice.seed team.chat",
-            "  unibus room invite --identity alice.seed team.chat U...",
-            "  unibus room rekey --identity alice.seed team.chat"
+            "  unibus room create team.chat",
+            "  unibus room invite team.chat U...",
+            "  unibus room rekey team.chat"
         })
 public final class RoomCommand extends BaseCommand {
     @Command(
@@ -58,8 +56,8 @@ public final class RoomCommand extends BaseCommand {
             footer = {
                 "",
                 "Examples:",
-                "  unibus room create --identity alice.seed --name Alice team.chat",
-                "  unibus room create --identity alice.seed --history 168h --history-bytes 64M team.log"
+                "  unibus room create --name Alice team.chat",
+                "  unibus room create --history 168h --history-bytes 64M team.log"
             })
     static final class Create extends RoomSubcommand {
         @Parameters(
@@ -117,7 +115,7 @@ public final class RoomCommand extends BaseCommand {
     @Command(
             name = "list",
             description = "List your rooms.",
-            footer = {"", "Example:", "  unibus room list --identity alice.seed"})
+            footer = {"", "Example:", "  unibus room list"})
     static final class ListMine extends RoomSubcommand {
         @Option(names = "--all", description = "List all rooms; for admins.")
         private boolean all;
@@ -145,7 +143,7 @@ public final class RoomCommand extends BaseCommand {
     @Command(
             name = "show",
             description = "Show a room.",
-            footer = {"", "Example:", "  unibus room show --identity alice.seed team.chat"})
+            footer = {"", "Example:", "  unibus room show team.chat"})
     static final class Show extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
@@ -154,43 +152,9 @@ public final class RoomCommand extends BaseCommand {
     }
 
     @Command(
-            name = "invite",
-            description = "Add an endpoint to a room. In an encrypted room it also gets the current key, sealed to it.",
-            footer = {"", "Example:", "  unibus room invite --identity alice.seed team.chat U..."})
-    static final class Invite extends OneRoomCommand {
-        @Parameters(
-                index = "1",
-                paramLabel = "ENDPOINT",
-                converter = ArgumentConverters.ToEndpoint.class,
-                description = "Public key, U...")
-        @SuppressWarnings("NullAway.Init") // set by picocli
-        private Endpoint endpoint;
-
-        @Option(
-                names = "--owner",
-                description =
-                        "Invite the endpoint as an owner, who may invite, remove and rekey. To make a member an owner, remove it first.")
-        private boolean owner;
-
-        @Option(
-                names = "--name",
-                paramLabel = "NAME",
-                description = "Name of the new member, at most 32 characters. Other members see it, signed by you.")
-        private @Nullable String name;
-
-        @Override
-        void run(Identity identity, ControlPlaneClient client, RoomId room) {
-            MemberRole role = owner ? MemberRole.OWNER : MemberRole.MEMBER;
-            Optional<MemberName> memberName = Optional.ofNullable(name).map(MemberName::of);
-            Member invited = withRooms(identity, client, rooms -> rooms.invite(room, endpoint, role, memberName));
-            json.print(out(), invited::writeFields, () -> print(List.of(invited)));
-        }
-    }
-
-    @Command(
             name = "members",
             description = "List the members of a room, and who of them is revoked.",
-            footer = {"", "Example:", "  unibus room members --identity alice.seed team.chat"})
+            footer = {"", "Example:", "  unibus room members team.chat"})
     static final class Members extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
@@ -201,7 +165,7 @@ public final class RoomCommand extends BaseCommand {
     @Command(
             name = "remove",
             description = "Remove a member, or leave; an encrypted room is rekeyed in the same step.",
-            footer = {"", "Example:", "  unibus room remove --identity alice.seed team.chat Bob"})
+            footer = {"", "Example:", "  unibus room remove team.chat Bob"})
     static final class Remove extends OneRoomCommand {
         @Parameters(
                 index = "1",
@@ -239,7 +203,7 @@ public final class RoomCommand extends BaseCommand {
             name = "rekey",
             description =
                     "Give a room a new key, sealed to each member. Revoked members are removed, unless they are owners.",
-            footer = {"", "Example:", "  unibus room rekey --identity alice.seed team.chat"})
+            footer = {"", "Example:", "  unibus room rekey team.chat"})
     static final class Rekey extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {

@@ -1,0 +1,92 @@
+package io.unibus.client.internal.http;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ElasticPool;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Finds a ready node without waiting for the time limits of silent ones: asks one after the other for {@code /readyz}, each
+ * with a short head start (as RFC 8305 does for addresses). So a first write does not go to a frozen node either, where its
+ * outcome would stay unknown.
+ */
+final class NodeRace {
+    private static final long HEAD_START_MILLIS = 250;
+
+    /** The time to wait for a ready node once another has answered that it is not. */
+    private static final long GRACE_MILLIS = 1_000;
+
+    private static final int SERVER_ERROR = 500;
+
+    private record Answer(NodeHttp node, boolean isReady, Optional<UnreachableException> silence) {}
+
+    private NodeRace() {}
+
+    /**
+     * Returns the first node that is ready, or else one that answers at all. Takes at most the time limit of a request after
+     * the last node was asked.
+     *
+     * @throws UnreachableException when none answers
+     */
+    static NodeHttp winnerOf(List<NodeHttp> nodes) {
+        ExecutorService threads = Executors.newFixedThreadPool(nodes.size(), ElasticPool.named("unibus-probe"));
+        try {
+            return run(nodes, threads);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UnreachableException("interrupted before a node answered; nothing was sent", e);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    private static NodeHttp run(List<NodeHttp> nodes, ExecutorService threads) throws InterruptedException {
+        BlockingQueue<Answer> answers = new LinkedBlockingQueue<>();
+        List<UnreachableException> silent = new ArrayList<>();
+        List<NodeHttp> unready = new ArrayList<>();
+        int asked = 0;
+        while (silent.size() + unready.size() < nodes.size()) {
+            if (asked < nodes.size()) {
+                NodeHttp next = nodes.get(asked++);
+                threads.execute(() -> answers.add(ask(next)));
+            }
+            boolean areAllAsked = asked == nodes.size();
+            Answer answer = answers.poll(areAllAsked ? GRACE_MILLIS : HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
+            if (answer == null) {
+                if (areAllAsked && !unready.isEmpty()) {
+                    break;
+                }
+            } else if (answer.isReady()) {
+                return answer.node();
+            } else {
+                answer.silence().ifPresentOrElse(silent::add, () -> unready.add(answer.node()));
+            }
+        }
+        if (unready.isEmpty()) {
+            String urls = nodes.stream().map(node -> node.url().toString()).collect(Collectors.joining(", "));
+            throw new UnreachableException(
+                    "none of the nodes " + urls + " answers; " + silent.get(0).getMessage(), silent.get(0));
+        }
+        return unready.get(0);
+    }
+
+    private static Answer ask(NodeHttp node) {
+        try {
+            node.get("/readyz");
+            return new Answer(node, true, Optional.empty());
+        } catch (UnreachableException e) {
+            return new Answer(node, false, Optional.of(e));
+        } catch (RuntimeException e) { // if no node is better, the request meets this failure again and reports it
+            boolean hidesPath = e instanceof ProblemException refusal && refusal.status() < SERVER_ERROR; // a proxy
+            return new Answer(node, hidesPath, Optional.empty());
+        }
+    }
+}
