@@ -2,16 +2,14 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.From;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.Endpoint;
-import java.net.URI;
-import java.nio.file.Path;
 
-/** Answers what others say in the rooms that one endpoint invites it to. Arguments: a node's URL, the bot's seed, that endpoint. */
+/** Answers what others say in the rooms that one endpoint invites it to. Argument: that endpoint. */
 public final class EchoBot {
     private EchoBot() {}
 
     public static void main(String[] args) {
-        try (UnibusClient bus = UnibusClient.connect(URI.create(args[0]), Path.of(args[1]))) {
-            bus.acceptInvitationsFrom(new Endpoint(args[2])); // nobody else can draw this bot into a room
+        try (UnibusClient bus = UnibusClient.connect()) { // with the profile of `unibus join`
+            bus.acceptInvitationsFrom(new Endpoint(args[0])); // nobody else can draw this bot into a room
             bus.onRoom(room -> room.subscribe(start(room), message -> {
                 if (!message.isMine()) {
                     room.publish("echo: " + message.text());

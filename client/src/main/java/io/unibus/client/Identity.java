@@ -80,7 +80,12 @@ public final class Identity {
 
     /** @throws IllegalArgumentException when the text is not a user seed */
     static Identity ofSeedText(String text) {
-        byte[] seed = NKeyText.decodeSeed(NKeyText.Kind.USER, text);
+        byte[] seed;
+        try {
+            seed = NKeyText.decodeSeed(NKeyText.Kind.USER, text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("its seed is damaged (" + e.getMessage() + ")", e);
+        }
         try {
             return new Identity(seed);
         } finally {

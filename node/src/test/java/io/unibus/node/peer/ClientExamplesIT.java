@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
+import io.unibus.client.Profile;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
@@ -64,7 +65,9 @@ final class ClientExamplesIT {
         String alice = user("alice");
         String bob = user("bob");
 
-        Example bot = example("EchoBot", "bob.seed", alice);
+        Path profile = directory.resolve("bob");
+        Profile.create(profile, Identity.load(directory.resolve("bob.seed")), List.of(node.http()), List.of());
+        Example bot = example("EchoBot", Map.of("UNIBUS_PROFILE", profile.toString()), List.of(alice));
         String greeting = example("RoomHost", "alice.seed", bob).await();
         assertThat(greeting).containsPattern("(?m)^guest: echo: hello$");
         Matcher room = Pattern.compile("room (g[0-9a-z]{26})\n").matcher(greeting);
@@ -115,18 +118,24 @@ final class ClientExamplesIT {
     }
 
     private Example example(String name, String seed, String... arguments) throws IOException {
+        List<String> words = new ArrayList<>(
+                List.of(node.http().toString(), directory.resolve(seed).toString()));
+        words.addAll(List.of(arguments));
+        return example(name, Map.of(), words);
+    }
+
+    private Example example(String name, Map<String, String> variables, List<String> arguments) throws IOException {
         Path output = directory.resolve(name + ".out");
         Path errors = directory.resolve(name + ".err");
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),
-                EXAMPLES.resolve(name + ".java").toString(),
-                node.http().toString(),
-                directory.resolve(seed).toString()));
-        command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
-                .redirectOutput(output.toFile())
+                EXAMPLES.resolve(name + ".java").toString()));
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().putAll(variables);
+        Process process = builder.redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();
         processes.add(process);

@@ -51,6 +51,8 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
             authorities.add(certificate(lines.subList(begin + 1, end), begin + 1));
             Collections.fill(lines.subList(begin, end + 1), ""); // keeps the numbers of the other lines
         }
+        lines.replaceAll(
+                line -> line.startsWith("SU") ? "SU" : line); // messages name keys, and a stray seed would be one
         Map<String, Setting> settings = SettingLines.parse(String.join("\n", lines));
         requireKnownVersion(settings);
         for (Setting setting : settings.values()) {
@@ -67,7 +69,7 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
     }
 
     private static void requireKnownVersion(Map<String, Setting> settings) throws UnclearTextException {
-        if (!settings.containsKey("version") && settings.keySet().stream().anyMatch(key -> key.startsWith("SU"))) {
+        if (!settings.containsKey("version") && settings.containsKey("SU")) {
             throw new IllegalArgumentException("it is the seed file of an identity, which --identity takes");
         }
         String version = required(settings, "version");

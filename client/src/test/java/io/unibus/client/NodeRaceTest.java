@@ -1,0 +1,72 @@
+package io.unibus.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests with which node a client of several begins. The time limit is below that of a request to a frozen node. */
+@Timeout(10)
+final class NodeRaceTest {
+    private ServerSocket frozen;
+    private FakeNode first;
+    private FakeNode second;
+
+    @BeforeEach
+    void start() throws IOException {
+        frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        first = FakeNode.start();
+        second = FakeNode.start();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        frozen.close();
+        first.close();
+        second.close();
+    }
+
+    @Test
+    void readyNodeComesBeforeAFrozenOneAndOneThatIsNotReady() {
+        first.answerWith("GET /readyz", 503, "application/json", "{}");
+        second.answerWith("GET /readyz", 200, "application/json", "{}");
+
+        assertAnsweredBy(second, List.of(frozenUrl(), first.url(), second.url()));
+    }
+
+    @Test
+    void nodeBehindAProxyThatHidesTheProbeCountsAsReady() {
+        first.answerWith("GET /readyz", 503, "application/json", "{}");
+        second.answerWith("GET /readyz", 404, "text/html", "");
+
+        assertAnsweredBy(second, List.of(first.url(), second.url()));
+    }
+
+    @Test
+    void nodeThatIsNotReadyIsAskedIfThereIsNoBetter() {
+        first.answerWith("GET /readyz", 503, "application/json", "{}");
+
+        assertAnsweredBy(first, List.of(frozenUrl(), first.url()));
+    }
+
+    private URI frozenUrl() {
+        return URI.create("http://127.0.0.1:" + frozen.getLocalPort());
+    }
+
+    private static void assertAnsweredBy(FakeNode node, List<URI> urls) {
+        node.answerWith("GET /users", 200, "application/json", "[]");
+        ControlPlaneClient client =
+                ControlPlaneClient.of(urls, Identity.generate(SeededRandom.fresh()), Optional.empty());
+
+        assertThat(client.users()).isEmpty();
+        assertThat(client.preferred()).isEqualTo(node.url());
+    }
+}
