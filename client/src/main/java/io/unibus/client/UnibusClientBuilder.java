@@ -76,8 +76,8 @@ public final class UnibusClientBuilder {
     }
 
     /**
-     * Adds other nodes of the cluster, which are asked when the first one does not answer. A connected client finds them by
-     * itself.
+     * Adds other nodes of the cluster, which are asked when the first one is not ready at once. A connected client finds them
+     * by itself.
      */
     public UnibusClientBuilder alsoAsk(URI... nodes) {
         others = List.of(nodes);

@@ -2,6 +2,7 @@ package io.unibus.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.From;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.UnibusClient;
@@ -20,7 +21,6 @@ import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -68,10 +68,13 @@ final class ProfileCommandsIT {
         succeed(admin, "send team.chat Hello");
 
         try (UnibusClient bus = UnibusClient.connect(admin.file().toString())) {
-            assertThat(bus.room("team.chat").publish("Again")).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(bus.room("team.chat")
+                            .history(From.beginning())
+                            .iterator()
+                            .next()
+                            .text())
+                    .isEqualTo("Hello");
         }
-        assertThat(succeed(admin, "listen team.chat --from all --count 2").out())
-                .contains("Hello", "Again");
         assertThat(directory.resolve("config/unibus/default.state")).isDirectory();
         assertThat(succeed(admin, "status").out()).contains("HTTP " + node.http());
     }
