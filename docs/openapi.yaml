@@ -1129,6 +1129,8 @@ components:
         name: { type: string, description: Unique in the cluster. }
         http: { type: string, format: uri, description: URL of its HTTP control plane. }
         nats: { type: string, format: uri, description: "URL of its bus for peers, `nats:` or `tls:`." }
+        other_nats: { type: array, items: { type: string, format: uri }, x-api-level: 2, description: Further URLs of its bus. }
+        server_id: { type: string, x-api-level: 2, description: The id in the greeting of its nats-server; new at each start. }
     RemoveMember:
       type: object
       additionalProperties: false

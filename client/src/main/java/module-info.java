@@ -10,4 +10,8 @@ module io.unibus.client {
     exports io.unibus.client;
     exports io.unibus.client.call;
     exports io.unibus.client.job;
+
+    // It creates the class of a connection by its name.
+    opens io.unibus.client.internal.bus to
+            io.nats.jnats;
 }

@@ -64,6 +64,7 @@ class PeriodicTaskIT {
                         Instant.now().plus(clockOffset),
                         "http://" + name,
                         "nats://" + name,
+                        List.of(),
                         "",
                         "off",
                         now,

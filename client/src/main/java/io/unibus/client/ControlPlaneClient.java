@@ -395,8 +395,8 @@ public final class ControlPlaneClient {
         }
 
         @Override
-        public URI preferred() {
-            return ControlPlaneClient.this.preferred();
+        public List<URI> urls() {
+            return http.urls();
         }
 
         @Override

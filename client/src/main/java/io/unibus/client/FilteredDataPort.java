@@ -2,6 +2,7 @@ package io.unibus.client;
 
 import io.nats.client.Options;
 import io.nats.client.impl.SocketDataPort;
+import io.unibus.client.internal.bus.HostCheckedTls;
 import io.unibus.protocol.MessageHeaderFilter;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,8 +10,6 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,16 +30,10 @@ public final class FilteredDataPort extends SocketDataPort {
     @Override
     public void upgradeToSecure() throws IOException {
         Options configured = Objects.requireNonNull(options);
-        SSLSocket secure = (SSLSocket) Objects.requireNonNull(configured.getSslContext())
-                .getSocketFactory()
-                .createSocket(socket, hostOfUrl(configured.getServers()), port, true);
-        SSLParameters parameters = secure.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        secure.setSSLParameters(parameters);
-        secure.startHandshake(); // jnats closes the socket when its time to connect is over
-        socket = secure;
-        in = secure.getInputStream();
-        out = secure.getOutputStream();
+        socket = HostCheckedTls.begin( // jnats closes the socket when its time to connect is over
+                Objects.requireNonNull(configured.getSslContext()), socket, hostOfUrl(configured.getServers()));
+        in = socket.getInputStream();
+        out = socket.getOutputStream();
         isSecure = true;
     }
 

@@ -2,6 +2,7 @@ package io.unibus.client;
 
 import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.bus.BusLogin;
+import io.unibus.client.internal.bus.BusTransport;
 import io.unibus.client.internal.bus.NatsLink;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.AuthorityFile;
@@ -19,8 +20,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,7 @@ public final class UnibusClientBuilder {
     private boolean opensAll = true;
     private boolean rekeys = true;
     private Optional<SSLContext> tls = Optional.empty();
+    private Set<BusTransport> transports = EnumSet.allOf(BusTransport.class);
     private Optional<Executor> threads = Optional.empty();
     private ClientListener listener = ClientListener.LOGGING;
     private long outboxBytes = DEFAULT_OUTBOX_BYTES;
@@ -121,6 +125,21 @@ public final class UnibusClientBuilder {
     }
 
     /**
+     * Reaches the bus only at its own port. By default a client that does not reach that port uses {@code /bus} at the URL of
+     * a node. Replaces {@link #onlyWebSocket}.
+     */
+    public UnibusClientBuilder onlyNatsPort() {
+        transports = EnumSet.of(BusTransport.NATS);
+        return this;
+    }
+
+    /** Reaches the bus only through {@code /bus} at the URL of a node, from 0.2 on. Replaces {@link #onlyNatsPort}. */
+    public UnibusClientBuilder onlyWebSocket() {
+        transports = EnumSet.of(BusTransport.WEBSOCKET);
+        return this;
+    }
+
+    /**
      * Sets the executor for handlers. It must accept each task without waiting, and run it on another thread than the
      * one that calls it. The caller shuts it down after closing the client.
      */
@@ -186,7 +205,10 @@ public final class UnibusClientBuilder {
         ControlPlaneClient control = ControlPlaneClient.of(url, known, tls, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
         control.addAlternatives(others);
         BusLink.Connector bus = NatsLink.connector(
-                new BusLogin(known, UnibusClientBuilder::warnOfForeignNonce), BusSubjects.inbox(known.endpoint()), tls);
+                new BusLogin(known, UnibusClientBuilder::warnOfForeignNonce),
+                BusSubjects.inbox(known.endpoint()),
+                tls,
+                transports);
         return connect(known, control, bus, openState(stateless ? null : directory), new ThreadRuntime(threads));
     }
 

@@ -3,6 +3,7 @@ package io.unibus.client;
 import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.bus.BusLogin;
 import io.unibus.client.internal.bus.BusMessage;
+import io.unibus.client.internal.bus.BusTransport;
 import io.unibus.client.internal.bus.NatsLink;
 import io.unibus.client.internal.runtime.ThreadRuntime;
 import io.unibus.client.internal.state.ClientState;
@@ -12,6 +13,7 @@ import io.unibus.protocol.BusSubjects;
 import java.net.URI;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A real client of real nodes, which loses and repeats some of the messages that come to its inboxes. Closed by the test. */
@@ -28,7 +30,10 @@ public final class LossyClient implements AutoCloseable {
         this.share = share;
         this.random = new Random(seed);
         BusLink.Connector real = NatsLink.connector(
-                new BusLogin(identity, () -> {}), BusSubjects.inbox(identity.endpoint()), Optional.empty());
+                new BusLogin(identity, () -> {}),
+                BusSubjects.inbox(identity.endpoint()),
+                Optional.empty(),
+                Set.of(BusTransport.NATS));
         BusLink.Connector lossy = (servers, rooms, events) -> {
             BusLink link = real.connect(servers, rooms, new LossyEvents(events));
             links.incrementAndGet();

@@ -4,6 +4,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param time the time on its clock
  * @param http the URL of its control plane
  * @param nats the URL at which peers connect to its bus; empty for a version that does not report it
+ * @param otherNats further URLs of its bus
  * @param serverId the id of its nats-server; empty while unknown
  * @param busAuth how it verifies callers: {@code off}, {@code soft} or {@code enforce}
  * @param recordLevel the level of records that it reads; see {@link RecordGate}
@@ -27,6 +29,7 @@ public record Heartbeat(
         Instant time,
         String http,
         String nats,
+        List<String> otherNats,
         String serverId,
         String busAuth,
         Instant startedAt,
@@ -41,6 +44,7 @@ public record Heartbeat(
             json.field("time", time);
             json.field("http", http);
             json.field("nats", nats);
+            json.strings("other_nats", otherNats);
             json.field("server_id", serverId);
             json.field("bus_auth", busAuth);
             json.field("started_at", startedAt);
@@ -60,6 +64,7 @@ public record Heartbeat(
                     object.requiredInstant("time"),
                     object.requiredString("http"),
                     object.string("nats").orElse(""),
+                    object.strings("other_nats"),
                     object.requiredString("server_id"),
                     object.string("bus_auth").orElse("off"),
                     object.requiredInstant("started_at"),

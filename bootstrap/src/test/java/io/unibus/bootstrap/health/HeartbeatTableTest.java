@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.bootstrap.FakeTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HeartbeatTableTest {
@@ -16,7 +17,18 @@ class HeartbeatTableTest {
         Instant now = time.instant();
         table.heard(
                 new Heartbeat(
-                        name, instance, version, 3, now.plus(clockOffset), "http://h", "nats://h", "S", "soft", now, 1),
+                        name,
+                        instance,
+                        version,
+                        3,
+                        now.plus(clockOffset),
+                        "http://h",
+                        "nats://h",
+                        List.of(),
+                        "S",
+                        "soft",
+                        now,
+                        1),
                 now);
     }
 
@@ -104,7 +116,8 @@ class HeartbeatTableTest {
     @Test
     void anotherModeOfAuthenticationIsAProblem() {
         Instant now = time.instant();
-        table.heard(new Heartbeat("n2", "a", "1.0", 3, now, "http://h", "nats://h", "S", "off", now, 1), now);
+        table.heard(
+                new Heartbeat("n2", "a", "1.0", 3, now, "http://h", "nats://h", List.of(), "S", "off", now, 1), now);
         assertThat(table.problems().values())
                 .containsExactly(
                         "node n2 has bus-auth off, this one soft: the cluster is as open as its most open node");
@@ -113,7 +126,8 @@ class HeartbeatTableTest {
     @Test
     void heartbeatSurvivesEncodingAndDecoding() {
         Instant now = Instant.parse("2026-01-02T03:04:05.678Z");
-        Heartbeat heartbeat = new Heartbeat("n", "i", "v", 5, now, "http://h:1", "nats://h:2", "", "soft", now, 2);
+        Heartbeat heartbeat = new Heartbeat(
+                "n", "i", "v", 5, now, "http://h:1", "nats://h:2", List.of("nats://g:3"), "", "soft", now, 2);
         assertThat(Heartbeat.parse(heartbeat.toJson())).contains(heartbeat);
         String earlier = new String(heartbeat.toJson(), java.nio.charset.StandardCharsets.UTF_8)
                 .replace("\"nats\":\"nats://h:2\",", "");

@@ -114,7 +114,8 @@ class RecordGateTest {
 
     private String heartbeat(String name, int level) {
         Instant now = time.instant();
-        return new String(new Heartbeat(name, name, "v", 3, now, "", "", "", "off", now, level).toJson(), UTF_8);
+        return new String(
+                new Heartbeat(name, name, "v", 3, now, "", "", List.of(), "", "off", now, level).toJson(), UTF_8);
     }
 
     private static ClusterState state(Optional<String> leader, List<String> servers, List<String> absent, int size) {

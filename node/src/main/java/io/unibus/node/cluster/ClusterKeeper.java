@@ -77,7 +77,7 @@ public final class ClusterKeeper implements AutoCloseable {
     private volatile @Nullable DiskRecordFile disk;
     private volatile @Nullable ClusterAdmission admission;
     private volatile String httpUrl;
-    private volatile String natsUrl;
+    private volatile List<String> natsUrls;
     private boolean closed;
 
     /** Creates the keeper. Call {@link #join}, {@link #open} and {@link #watch}, in this order. */
@@ -86,7 +86,7 @@ public final class ClusterKeeper implements AutoCloseable {
         this.bus = bus;
         this.probes = new PeerProbes(bus::routeTls);
         this.httpUrl = config.tls().httpScheme() + "://" + config.http();
-        this.natsUrl = config.tls().busScheme() + "://" + config.nats();
+        this.natsUrls = List.of(config.tls().busScheme() + "://" + config.nats());
         List<PeerAddress> peers = config.cluster().map(NodeConfig.ClusterConfig::routes).orElse(List.of()).stream()
                 .map(ClusterKeeper::peer)
                 .toList();
@@ -107,7 +107,8 @@ public final class ClusterKeeper implements AutoCloseable {
                         config.replicas(),
                         clock.instant(),
                         httpUrl,
-                        natsUrl,
+                        natsUrls.get(0),
+                        natsUrls.stream().skip(1).toList(),
                         bus.serverId().orElse(""),
                         config.busAuth().toString(),
                         info.startedAt(),
@@ -327,9 +328,9 @@ public final class ClusterKeeper implements AutoCloseable {
     }
 
     /** Publishes the URLs of this node in its heartbeats. */
-    void serves(String http, String nats) {
+    void serves(String http, List<String> nats) {
         httpUrl = http;
-        natsUrl = nats;
+        natsUrls = nats;
     }
 
     /** Returns the state of the cluster, which may be some seconds old. */

@@ -21,13 +21,22 @@ import java.util.function.Supplier;
 public final class NodeDirectory {
     private final NodeConfig config;
     private final Supplier<String> busUrl;
+    private final Supplier<Optional<String>> serverId;
     private final Optional<ClusterKeeper> cluster;
     private volatile String httpUrl;
 
-    /** @param busUrl returns the current URL of the own bus */
-    public NodeDirectory(NodeConfig config, Supplier<String> busUrl, Optional<ClusterKeeper> cluster) {
+    /**
+     * @param busUrl returns the current URL of the own bus
+     * @param serverId returns the current id of the own nats-server
+     */
+    public NodeDirectory(
+            NodeConfig config,
+            Supplier<String> busUrl,
+            Supplier<Optional<String>> serverId,
+            Optional<ClusterKeeper> cluster) {
         this.config = config;
         this.busUrl = busUrl;
+        this.serverId = serverId;
         this.cluster = cluster;
         this.httpUrl = config.tls().httpScheme() + "://" + config.http();
     }
@@ -40,10 +49,13 @@ public final class NodeDirectory {
 
     /** Returns the nodes ordered by name. When another node claims this node's name, it is left out. */
     public BusNodes nodes() {
+        List<URI> nats = urls(PeerUrls.nats(config, busUrl.get()));
         BusNode own = new BusNode(
                 config.name(),
                 URI.create(PeerUrls.http(config, httpUrl)),
-                URI.create(PeerUrls.nats(config, busUrl.get())));
+                nats.get(0),
+                nats.subList(1, nats.size()),
+                serverId.get());
         List<BusNode> nodes = new ArrayList<>(List.of(own));
         cluster.map(ClusterKeeper::nodes).orElse(List.of()).stream()
                 .filter(heartbeat -> !heartbeat.name().equals(own.name()))
@@ -62,11 +74,19 @@ public final class NodeDirectory {
                         name.equals(config.name()) ? new Rejection.NodeAlive(name) : new Rejection.NodeNotFound(name)));
     }
 
+    private static List<URI> urls(List<String> texts) {
+        return texts.stream().map(URI::create).toList();
+    }
+
     /** Converts a heartbeat. Returns nothing for a node of unibus 0.0, whose heartbeat has no URL of the bus. */
     private static Optional<BusNode> node(Heartbeat heartbeat) {
         try {
-            return Optional.of(
-                    new BusNode(heartbeat.name(), URI.create(heartbeat.http()), URI.create(heartbeat.nats())));
+            return Optional.of(new BusNode(
+                    heartbeat.name(),
+                    URI.create(heartbeat.http()),
+                    URI.create(heartbeat.nats()),
+                    urls(heartbeat.otherNats()),
+                    Optional.of(heartbeat.serverId()).filter(id -> !id.isEmpty())));
         } catch (MalformedException e) {
             return Optional.empty();
         } catch (IllegalArgumentException e) {

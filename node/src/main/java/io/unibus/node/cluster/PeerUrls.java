@@ -5,7 +5,9 @@ import io.unibus.node.config.NodeConfig;
 import io.unibus.node.host.HostNames;
 import java.net.URI;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Computes the URLs at which peers on other hosts reach a node. A node that listens on all addresses uses the first
@@ -26,8 +28,20 @@ final class PeerUrls {
         return config.tls().httpScheme() + "://" + named;
     }
 
-    /** @param local the URL for a process of this host */
-    static String nats(NodeConfig config, String local) {
+    /**
+     * Returns the URLs of the bus: those of {@code --nats-names}, and then the one at which it listens, for peers nearby.
+     *
+     * @param local the URL for a process of this host
+     */
+    static List<String> nats(NodeConfig config, String local) {
+        return Stream.concat(
+                        config.natsNames().stream().map(name -> config.tls().busScheme() + "://" + name),
+                        Stream.of(listening(config, local)))
+                .distinct()
+                .toList();
+    }
+
+    private static String listening(NodeConfig config, String local) {
         if (!config.nats().isWildcard()) {
             return local;
         }

@@ -18,6 +18,7 @@ import org.slf4j.event.Level;
  * @param busOrigins the sites, besides the node's own, whose pages may connect to the bus
  * @param admin the additional loopback address for this host's own commands; empty when {@code http} serves them
  * @param metricsToken lets whoever shows it read the metrics
+ * @param natsNames the addresses at which others reach the port {@code nats}
  * @param cluster empty for a standalone node
  * @param replicas the number of nodes that keep a copy of each bucket; 1 with {@link StoreKind#SQLITE}
  * @param newCluster whether a node without data may create a new cluster although other nodes are missing
@@ -37,6 +38,7 @@ public record NodeConfig(
         Optional<HostPort> admin,
         Optional<BearerToken> metricsToken,
         HostPort nats,
+        List<HostPort> natsNames,
         BusAuth busAuth,
         TlsConfig tls,
         Path clusterKey,
@@ -58,6 +60,7 @@ public record NodeConfig(
     public NodeConfig {
         httpNames = List.copyOf(httpNames);
         busOrigins = List.copyOf(busOrigins);
+        natsNames = List.copyOf(natsNames);
         featureStates = Map.copyOf(featureStates);
     }
 

@@ -6,6 +6,8 @@ import io.unibus.node.host.HostNames;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +76,7 @@ public final class NodeConfigLoader {
                 option(NodeOption.ADMIN, defaultAdminListener(http), text -> Optional.of(loopbackAddress(text))),
                 option(NodeOption.METRICS_TOKEN, Optional.empty(), text -> Optional.of(BearerToken.in(Path.of(text)))),
                 nats,
+                option(NodeOption.NATS_NAMES, List.of(), NodeConfigLoader::natsNames),
                 busAuth(features),
                 tls(features),
                 option(NodeOption.CLUSTER_KEY, dataDir.resolve("cluster.key"), Path::of)
@@ -302,6 +305,31 @@ public final class NodeConfigLoader {
                     "it must be names like bus.example or bus.example:8443, with commas; a URL cannot have one with an underscore");
         }
         return text;
+    }
+
+    private static List<HostPort> natsNames(String text) {
+        return Arrays.stream(text.split(",", -1))
+                .map(name -> natsName(name.strip().toLowerCase(Locale.ROOT)))
+                .distinct()
+                .toList();
+    }
+
+    private static HostPort natsName(String text) {
+        HostPort address = clientAddress(text);
+        if (address.port() == 0 || address.isWildcard() || !isInUrl(address)) {
+            throw new IllegalArgumentException(
+                    "it must be addresses to connect to, like bus.example:4222, with commas");
+        }
+        return address;
+    }
+
+    private static boolean isInUrl(HostPort address) {
+        try {
+            URI url = new URI("nats://" + address);
+            return url.getUserInfo() == null && url.getPort() == address.port();
+        } catch (URISyntaxException e) {
+            return false;
+        }
     }
 
     /** Parses an address that clients get in a URL. */

@@ -36,6 +36,10 @@ public enum NodeOption {
             "none",
             "File of mode 0600 with a token that permits reading /metrics, for example by Prometheus on another host."),
     NATS("HOST:PORT", "127.0.0.1:4222", "Address at which peers connect to the bus; port 0 chooses a free port."),
+    NATS_NAMES(
+            "HOST:PORT,...",
+            "none",
+            "Addresses at which others reach the port of --nats, for example through a port mapping."),
     CLUSTER(
             "HOST:PORT",
             "none: a single node",

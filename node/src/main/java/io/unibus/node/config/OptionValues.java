@@ -38,6 +38,7 @@ public final class OptionValues {
             "UNIBUS_PROFILE",
             "UNIBUS_STATE",
             "UNIBUS_CA",
+            "UNIBUS_TRANSPORT",
             "UNIBUS_JAVA_OPTS",
             "UNIBUS_JAR",
             "UNIBUS_CLUSTER_DIR");

@@ -38,6 +38,7 @@ final class CertificateHosts {
             hosts.add(config.nats().host());
         }
         config.httpNames().forEach(name -> hosts.add(withoutPort(name)));
+        config.natsNames().forEach(name -> hosts.add(name.host()));
         return hosts;
     }
 

@@ -65,6 +65,7 @@ public final class ServerParts {
                         .filter(Files::exists)
                         .map(BearerToken::in),
                 new HostPort("127.0.0.1", 0),
+                List.of(),
                 busAuth,
                 TlsConfig.OFF,
                 dataDir.resolve("cluster.key"),
@@ -105,7 +106,7 @@ public final class ServerParts {
         this.routes = new ApiRoutes(
                 control,
                 new CallerAuthenticator(control, denials, config, clock, System::nanoTime),
-                new NodeDirectory(config, () -> "nats://127.0.0.1:4222", Optional.empty()),
+                new NodeDirectory(config, () -> "nats://127.0.0.1:4222", Optional::empty, Optional.empty()),
                 new OperatorRoutes(
                         config,
                         info,

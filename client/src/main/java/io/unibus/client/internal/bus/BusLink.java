@@ -3,7 +3,6 @@ package io.unibus.client.internal.bus;
 import io.nats.client.AuthenticationException;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
-import java.net.URI;
 import java.util.Collection;
 import java.util.List;
 
@@ -21,7 +20,7 @@ public interface BusLink extends AutoCloseable {
          * @throws AuthenticationException when the bus refused the login
          * @throws IOException when no server was reached
          */
-        BusLink connect(List<URI> servers, Collection<RoomId> rooms, Events events)
+        BusLink connect(BusServers servers, Collection<RoomId> rooms, Events events)
                 throws IOException, InterruptedException;
     }
 

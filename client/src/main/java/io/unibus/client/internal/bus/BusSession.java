@@ -200,7 +200,7 @@ public final class BusSession implements AutoCloseable {
                 .toList();
         BusLink next;
         try {
-            next = connector.connect(nodes.buses(lostServer), grants.beginLogin(rooms), new LinkEvents());
+            next = connector.connect(nodes.servers(lostServer), grants.beginLogin(rooms), new LinkEvents());
         } catch (IOException e) {
             noteFailure(e);
             inquiry.request();

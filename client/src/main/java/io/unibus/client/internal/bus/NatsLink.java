@@ -2,7 +2,6 @@ package io.unibus.client.internal.bus;
 
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
-import io.nats.client.ErrorListener;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -11,33 +10,27 @@ import io.nats.client.Statistics;
 import io.nats.client.Subscription;
 import io.nats.client.api.ServerInfo;
 import io.nats.client.impl.Headers;
-import io.unibus.client.FilteredDataPort;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.GrantRequest;
 import io.unibus.protocol.RoomId;
-import java.io.IOException;
 import java.net.URI;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NatsLink implements BusLink {
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(2);
+
+    /** Longer, since it takes more round trips. */
+    private static final Duration WEBSOCKET_CONNECT_LIMIT = Duration.ofSeconds(4);
+
     private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
     private static final int PINGS_WITHOUT_ANSWER = 2;
     private static final int MAX_QUEUED = 16_384;
@@ -70,47 +67,56 @@ public final class NatsLink implements BusLink {
     /** Held during a flush, or the library's counter of flushes would count those of others. It guards nothing else. */
     private final ReentrantLock flushing = new ReentrantLock();
 
-    private NatsLink(Connection connection, Endpoint self, AtomicLong discarded) {
+    private NatsLink(Connection connection, Endpoint self, URI server, AtomicLong discarded) {
         this.connection = connection;
         this.self = self;
-        this.server = String.valueOf(connection.getConnectedUrl());
+        this.server = server.toString();
         this.discarded = discarded;
     }
 
-    /** @param tls the trusted certificates; empty for those of the platform */
-    public static Connector connector(BusLogin login, String inboxPrefix, Optional<SSLContext> tls) {
-        return (servers, rooms, events) -> {
+    /**
+     * Returns the connector of one client, which remembers what has worked.
+     *
+     * @param tls the trusted certificates; empty for those of the platform
+     * @param transports those that may be used
+     */
+    public static Connector connector(
+            BusLogin login, String inboxPrefix, Optional<SSLContext> tls, Set<BusTransport> transports) {
+        BusDialer dialer = new BusDialer(transports, tls);
+        return (servers, rooms, events) -> dialer.connect(servers, attempt -> {
             AtomicLong discarded = new AtomicLong();
-            AtomicReference<@Nullable SSLException> distrust = new AtomicReference<>();
-            Options.Builder options = Options.builder()
-                    .servers(servers.stream().map(URI::toString).toArray(String[]::new))
-                    .noRandomize()
+            Options options = optionsFor(attempt)
                     .noEcho()
                     .connectionName("unibus client")
                     .authHandler(login)
                     .token(GrantRequest.loginToken(rooms).toCharArray())
                     .inboxPrefix(inboxPrefix)
-                    .connectionTimeout(CONNECT_LIMIT)
                     .maxReconnects(0)
                     .pingInterval(PING_INTERVAL)
                     .maxPingsOut(PINGS_WITHOUT_ANSWER)
                     .maxMessagesInOutgoingQueue(MAX_QUEUED)
                     .callbackExecutor(new DirectExecutorService())
                     .readListener(new MessageDelivery(events))
-                    .errorListener(new ConnectionErrors(events, discarded, distrust))
-                    .dataPortType(FilteredDataPort.class.getName())
+                    .errorListener(new ConnectionErrors(events, discarded, attempt))
                     .connectionListener((connection, event) -> {
-                        if (event == ConnectionListener.Events.CLOSED) {
+                        if (event == ConnectionListener.Events.CLOSED && attempt.isLoginSent()) {
                             events.lost();
                         }
-                    });
-            tls.ifPresent(options::sslContext);
-            try {
-                return new NatsLink(Nats.connect(options.build()), login.endpoint(), discarded);
-            } catch (IOException e) { // which lacks the reason
-                throw Objects.requireNonNullElse(distrust.get(), e);
-            }
-        };
+                    })
+                    .build();
+            return new NatsLink(Nats.connect(options), login.endpoint(), attempt.address(), discarded);
+        });
+    }
+
+    /** Returns the options that say where to connect. A WebSocket and its TLS are hidden from the library. */
+    private static Options.Builder optionsFor(BusAttempt attempt) {
+        Options.Builder options = Options.builder().dataPortType(BusDataPort.class.getName());
+        if (attempt.transport() == BusTransport.WEBSOCKET) {
+            return options.server("nats://" + attempt.address().getHost() + ":" + attempt.port())
+                    .connectionTimeout(WEBSOCKET_CONNECT_LIMIT);
+        }
+        attempt.tls().ifPresent(options::sslContext);
+        return options.server(attempt.address().toString()).connectionTimeout(CONNECT_LIMIT);
     }
 
     @Override
@@ -280,9 +286,8 @@ public final class NatsLink implements BusLink {
         }
     }
 
-    private record ConnectionErrors(
-            Events events, AtomicLong discarded, AtomicReference<@Nullable SSLException> distrust)
-            implements ErrorListener {
+    private record ConnectionErrors(Events events, AtomicLong discarded, BusAttempt attempt)
+            implements BusDataPort.Carrier {
         @Override
         public void errorOccurred(Connection connection, String error) {
             Matcher violation = VIOLATION.matcher(error);
@@ -295,12 +300,7 @@ public final class NatsLink implements BusLink {
 
         @Override
         public void exceptionOccurred(Connection connection, Exception failure) {
-            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-                if (cause instanceof SSLHandshakeException refusal
-                        && refusal.getCause() instanceof CertificateException) {
-                    distrust.set(refusal);
-                }
-            }
+            attempt.noteReason(failure);
             ClientLog.debug("exception on the connection to the bus: {0}", failure);
         }
 

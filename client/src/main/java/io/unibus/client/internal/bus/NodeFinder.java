@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.SSLException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
 
 /** Knows the nodes of the bus, and learns from them whether this identity is still let in. Thread-safe. */
 public final class NodeFinder {
@@ -26,11 +28,16 @@ public final class NodeFinder {
 
     private final Endpoint self;
     private final ControlPlane control;
+
+    /** The URLs of nodes that the user gave. */
+    private final List<URI> given;
+
     private final AtomicReference<List<BusNode>> nodes = new AtomicReference<>(List.of());
 
     public NodeFinder(Endpoint self, ControlPlane control) {
         this.self = self;
         this.control = control;
+        this.given = control.urls();
     }
 
     Endpoint self() {
@@ -45,7 +52,9 @@ public final class NodeFinder {
     public boolean fetch() {
         try {
             List<BusNode> listed = control.nodes();
-            control.addNodes(listed.stream().map(BusNode::http).toList());
+            if (listed.size() > 1) { // a single one has just answered, and from here its own URL may be another's
+                control.addNodes(listed.stream().map(BusNode::http).toList());
+            }
             return !listed.equals(nodes.getAndSet(listed));
         } catch (ProblemException e) {
             boolean isRefusal =
@@ -54,22 +63,52 @@ public final class NodeFinder {
         }
     }
 
-    /** Returns the addresses of the bus: first that of the node that answers over HTTP, last the one that was just lost. */
-    List<URI> buses(String lost) {
-        URI preferred = control.preferred();
-        return Objects.requireNonNull(nodes.get()).stream()
-                .sorted(Comparator.comparing(
-                                (BusNode node) -> node.nats().toString().equals(lost))
+    /**
+     * Returns the addresses of the bus by both transports: first those of the node that answers over HTTP, last those of the
+     * node that was just lost.
+     */
+    BusServers servers(String lost) {
+        List<BusNode> listed = Objects.requireNonNull(nodes.get());
+        URI preferred = control.urls().get(0);
+        Stream<URI> ports = listed.stream()
+                .sorted(Comparator.comparing((BusNode node) -> isAt(node, lost))
                         .thenComparing(node -> !node.http().equals(preferred)))
-                .map(BusNode::nats)
-                .toList();
+                .flatMap(NodeFinder::portsOf);
+        boolean requiresTls = isTls(given.get(0));
+        Stream<URI> webSockets = Stream.concat(
+                        control.urls().stream(), listed.stream().map(BusNode::http))
+                .filter(url -> isTls(url) || !requiresTls)
+                .map(NodeFinder::webSocketOf)
+                .sorted(Comparator.comparing(address -> address.toString().equals(lost)));
+        return new BusServers(
+                Stream.concat(ports, webSockets).distinct().toList(),
+                given.stream().map(NodeFinder::webSocketOf).collect(Collectors.toSet()),
+                listed);
+    }
+
+    private static Stream<URI> portsOf(BusNode node) {
+        return Stream.concat(Stream.of(node.nats()), node.otherNats().stream());
+    }
+
+    private static boolean isAt(BusNode node, String address) {
+        return portsOf(node).map(URI::toString).anyMatch(address::equals);
+    }
+
+    private static boolean isTls(URI url) {
+        return "https".equalsIgnoreCase(url.getScheme());
+    }
+
+    private static URI webSocketOf(URI url) {
+        return URI.create((isTls(url) ? "wss://" : "ws://") + url.getRawAuthority() + url.getRawPath() + "/bus");
     }
 
     /** Returns what a failure to connect to the bus means, if it is final. */
     ClientException explain(IOException failure) {
-        if (failure instanceof SSLException distrust) {
-            Optional<UntrustedNodeException> untrusted =
-                    UntrustedNodeException.of(buses("").get(0), distrust);
+        if (failure instanceof BusUnreachedException unreached) {
+            Optional<UntrustedNodeException> untrusted = unreached
+                    .distrusted()
+                    .flatMap(address -> UntrustedNodeException.of(
+                            address, new SSLHandshakeException("tried " + failure.getMessage())));
             if (untrusted.isPresent()) {
                 return untrusted.get();
             }
@@ -79,9 +118,14 @@ public final class NodeFinder {
 
     /** Returns the failure of a client that has not reached the bus. */
     UnreachableException unreachable(IOException failure) {
+        String tried = failure instanceof BusUnreachedException
+                ? failure.getMessage()
+                : servers("").addresses() + " (" + failure.getMessage() + ")";
         return new UnreachableException(
-                "cannot connect to the bus at " + buses("") + " (" + failure.getMessage()
-                        + "): check that it can be reached from here, as " + control.preferred() + " can",
+                "cannot connect to the bus at " + tried + ", although "
+                        + control.urls().get(0) + " has answered: let"
+                        + " WebSockets pass to /bus there, or open the bus's port and name it to the node with"
+                        + " --nats-names",
                 failure);
     }
 }

@@ -66,6 +66,11 @@ public final class ClusterHttp {
         return nodes.get(0).url();
     }
 
+    /** Returns the URLs of the nodes in the order in which they are tried. */
+    public synchronized List<URI> urls() {
+        return nodes.stream().map(NodeHttp::url).toList();
+    }
+
     private List<NodeHttp> orderedNodes() {
         List<NodeHttp> known;
         synchronized (this) {

@@ -17,8 +17,8 @@ public interface ControlPlane {
     /** Adds nodes of the same cluster, which are tried when the first one does not answer or cannot decide. */
     void addNodes(List<URI> urls);
 
-    /** Returns the node that is tried first. */
-    URI preferred();
+    /** Returns the URLs of the nodes in the order in which they are tried. */
+    List<URI> urls();
 
     List<MemberRoom> roomsOf(Endpoint member);
 

@@ -46,13 +46,13 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     }
 
     @Override
-    public BusLink connect(List<URI> servers, Collection<RoomId> named, BusLink.Events events) throws IOException {
+    public BusLink connect(BusServers servers, Collection<RoomId> named, BusLink.Events events) throws IOException {
         logins.incrementAndGet();
         IOException failure = loginFailures.poll();
         if (failure != null) {
             throw failure;
         }
-        RecordingLink link = new RecordingLink(servers.get(0).toString(), events);
+        RecordingLink link = new RecordingLink(servers.addresses().get(0).toString(), events);
         link.named.add(List.copyOf(named));
         links.add(link);
         onLogin.accept(link);
@@ -64,15 +64,15 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
         onNodes.run();
         return List.of(
                 new BusNode("b", URI.create("http://b.invalid:8420"), URI.create(SECOND)),
-                new BusNode("a", preferred(), URI.create(FIRST)));
+                new BusNode("a", urls().get(0), URI.create(FIRST)));
     }
 
     @Override
     public void addNodes(List<URI> urls) {}
 
     @Override
-    public URI preferred() {
-        return URI.create("http://a.invalid:8420");
+    public List<URI> urls() {
+        return List.of(URI.create("http://a.invalid:8420"));
     }
 
     @Override
