@@ -17,6 +17,7 @@ enum BenchmarkPart {
     FRAMES,
     CLIENT,
     CALLS,
+    WEBSOCKET,
     HISTORY;
 
     static Optional<BenchmarkPart> find(String label) {
@@ -46,6 +47,7 @@ enum BenchmarkPart {
             case FRAMES -> new FrameBenchmark(run).run();
             case CLIENT -> new ClientBenchmark(run).run();
             case CALLS -> new CallBenchmark(run).run();
+            case WEBSOCKET -> new WebSocketBenchmark(run).run();
             case HISTORY -> new HistoryBenchmark(run).run();
         }
     }

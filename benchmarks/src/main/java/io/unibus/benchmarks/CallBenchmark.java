@@ -45,9 +45,9 @@ final class CallBenchmark {
     private final Duration turn;
 
     /** One way to make a round trip. */
-    private record Requests(Callable<?> blocking, Supplier<CompletableFuture<?>> async) {}
+    record Requests(Callable<?> blocking, Supplier<CompletableFuture<?>> async) {}
 
-    private record Turn(double perSecond, double medianMicros, double p99Micros) {
+    record Turn(double perSecond, double medianMicros, double p99Micros) {
         static Turn of(long[] nanos, int count, long elapsed) {
             Arrays.sort(nanos, 0, count);
             return new Turn(count * 1e9 / elapsed, nanos[count / 2] / 1e3, nanos[count * 99 / 100] / 1e3);
@@ -117,7 +117,7 @@ final class CallBenchmark {
     }
 
     /** Keeps some requests in flight for a time. With several, each reply sends the next request. */
-    private static Turn take(Requests requests, int inFlight, Duration time) throws Exception {
+    static Turn take(Requests requests, int inFlight, Duration time) throws Exception {
         TurnInFlight turn = new TurnInFlight(requests, time);
         if (inFlight == 1) {
             for (long sent = System.nanoTime(); turn.continues(); sent = System.nanoTime()) {

@@ -134,8 +134,18 @@ class NodeConfigTest {
 
     @Test
     void variablesOfOtherCommandsAreNotRefused() {
-        NodeConfig config = load(NO_FLAGS, Map.of("UNIBUS_URL", "x", "UNIBUS_IDENTITY", "x", "PATH", "x"));
+        NodeConfig config =
+                load(NO_FLAGS, Map.of("UNIBUS_URL", "x", "UNIBUS_IDENTITY", "x", "UNIBUS_TRANSPORT", "x", "PATH", "x"));
         assertThat(config.name()).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bus.example", "a:1,", "a:0", "a:70000", "0.0.0.0:1", "a_b:1", "a/b:1", "a@b:1", "a%:1"})
+    void nameOfTheBusIsAnAddressToConnectTo(String names) {
+        assertThat(refused(Map.of(NodeOption.NATS_NAMES, names), NO_ENVIRONMENT).problems())
+                .singleElement()
+                .asString()
+                .startsWith("--nats-names");
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.unibus.node.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
@@ -8,9 +9,12 @@ import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.unibus.client.ClientListener;
 import io.unibus.client.FilteredDataPort;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.UnibusClientBuilder;
+import io.unibus.client.UntrustedNodeException;
 import io.unibus.node.Node;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.config.NodeConfigLoader;
@@ -72,6 +76,30 @@ final class BusHostNameIT {
     }
 
     @Test
+    void webSocketReplacesAPortWhoseCertificateIsForOtherNames() throws Exception {
+        URI http = URI.create(start("127.0.0.1:0").replaceFirst(".* http=(\\S+) .*", "$1"));
+        CompletableFuture<String> server = new CompletableFuture<>();
+        UnibusClientBuilder builder = UnibusClient.builder(http)
+                .identity(identity)
+                .stateless()
+                .trust(authority())
+                .listener(new ClientListener() {
+                    @Override
+                    public void onConnected(String address) {
+                        server.complete(address);
+                    }
+                });
+
+        try (UnibusClient client = builder.connect()) {
+            assertThat(server).isCompletedWithValue("wss://" + http.getAuthority() + "/bus");
+            assertThat(client.createRoom().publish("hello")).succeedsWithin(Duration.ofSeconds(20));
+        }
+        assertThatExceptionOfType(UntrustedNodeException.class)
+                .isThrownBy(builder.onlyNatsPort()::connect)
+                .withMessageContaining("matching IP address 127.0.0.1");
+    }
+
+    @Test
     void commandLogsInByANameOfTheCertificate() throws IOException {
         String url = start().replaceFirst(".* nats=(\\S+) .*", "$1");
         Optional<SSLContext> trust = Optional.of(TrustedCa.contextOf(authority()));
@@ -119,6 +147,10 @@ final class BusHostNameIT {
     }
 
     private String start() throws IOException {
+        return start("localhost:0");
+    }
+
+    private String start(String nats) throws IOException {
         TestAuthority issuer = new TestAuthority();
         Files.writeString(authority(), issuer.certificatePem());
         issuer.issue("localhost").writeTo(directory.resolve("cert.pem"), directory.resolve("key.pem"));
@@ -129,7 +161,7 @@ final class BusHostNameIT {
                         NodeOption.HTTP,
                         "localhost:0",
                         NodeOption.NATS,
-                        "localhost:0",
+                        nats,
                         NodeOption.TLS,
                         "files",
                         NodeOption.TLS_CERT,

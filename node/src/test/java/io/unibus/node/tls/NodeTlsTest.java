@@ -48,15 +48,29 @@ final class NodeTlsTest {
     void certificateOfTheNodesOwnMakingIsForAllNamesByWhichItIsAsked() {
         NodeConfig config = NodeConfigLoader.load(OptionValues.resolve(
                 Map.of(
-                        NodeOption.TLS, "auto",
-                        NodeOption.HTTP, "0.0.0.0:8420",
-                        NodeOption.NATS, "10.1.2.3:4222",
-                        NodeOption.INSECURE, "true",
-                        NodeOption.HTTP_NAMES, "bus.example:8443,[2001:db8::1]"),
+                        NodeOption.TLS,
+                        "auto",
+                        NodeOption.HTTP,
+                        "0.0.0.0:8420",
+                        NodeOption.NATS,
+                        "10.1.2.3:4222",
+                        NodeOption.INSECURE,
+                        "true",
+                        NodeOption.NATS_NAMES,
+                        "Nats.example:14222, [2001:db8::2]:4222",
+                        NodeOption.HTTP_NAMES,
+                        "bus.example:8443,[2001:db8::1]"),
                 Map.of()));
         Set<String> hosts = CertificateHosts.ofNode(config);
         assertThat(hosts)
-                .contains("localhost", "127.0.0.1", "10.1.2.3", "bus.example", "2001:db8::1")
+                .contains(
+                        "localhost",
+                        "127.0.0.1",
+                        "10.1.2.3",
+                        "bus.example",
+                        "2001:db8::1",
+                        "nats.example",
+                        "2001:db8::2")
                 .doesNotContain("0.0.0.0");
     }
 

@@ -11,16 +11,28 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * The identity that a command acts as, and the nodes that it asks.
  *
  * @param profile the source of the identity; empty for a seed file
  * @param state returns the path of the state directory, which not every command needs
+ * @param transport sets the way to the bus
  */
-public record Peer(Identity identity, Optional<Profile> profile, NodeAddress node, Supplier<Path> state) {
+public record Peer(
+        Identity identity,
+        Optional<Profile> profile,
+        NodeAddress node,
+        Supplier<Path> state,
+        UnaryOperator<UnibusClientBuilder> transport) {
     /** Longest wait for a command of version 0.1 that uses the same state directory. */
     private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Creates a peer that chooses its way to the bus by itself. */
+    public Peer(Identity identity, Optional<Profile> profile, NodeAddress node, Supplier<Path> state) {
+        this(identity, profile, node, state, UnaryOperator.identity());
+    }
 
     /** Returns a new client of the control plane. */
     public ControlPlaneClient control() {
@@ -34,7 +46,7 @@ public record Peer(Identity identity, Optional<Profile> profile, NodeAddress nod
                 .identity(identity)
                 .state(state.get());
         node.trust().ifPresent(builder::trust);
-        return builder;
+        return transport.apply(builder);
     }
 
     /** Opens the state directory; the caller closes it. */

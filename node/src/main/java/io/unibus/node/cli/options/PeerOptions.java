@@ -29,6 +29,9 @@ public final class PeerOptions {
     @Mixin
     private final NodeChoice choice = new NodeChoice();
 
+    @Mixin
+    private final TransportOption transport = new TransportOption();
+
     @Option(
             names = "--identity",
             paramLabel = "FILE",
@@ -67,7 +70,8 @@ public final class PeerOptions {
         Optional<Path> seed = nonEmpty(identityFile);
         if (seed.isPresent() && !profile.isGiven()) {
             Path state = nonEmpty(stateDirectory).orElseGet(() -> StateDirectory.pathBeside(seed.get()));
-            return new Peer(Identity.load(seed.get()), Optional.empty(), choice.address(), () -> state);
+            return new Peer(
+                    Identity.load(seed.get()), Optional.empty(), choice.address(), () -> state, transport::applyTo);
         }
         if (!hasIdentity() || choice.isGiven("--identity")) {
             throw new CommandLine.ParameterException(
@@ -82,7 +86,8 @@ public final class PeerOptions {
                 loaded.identity(),
                 Optional.of(loaded),
                 choice.addressFor(loaded, profile),
-                () -> state.orElseGet(loaded::stateDirectory));
+                () -> state.orElseGet(loaded::stateDirectory),
+                transport::applyTo);
     }
 
     private static Optional<Path> nonEmpty(@Nullable Path path) {
