@@ -107,7 +107,7 @@ final class ProfileCommandsIT {
                 .doesNotContain("allowlist");
         assertThat(succeed(admin, "room invite names --name Dave " + unlisted.endpoint())
                         .err())
-                .contains("is not on the allowlist");
+                .contains("is not on the allowlist", "--profile " + admin.file());
         assertThat(succeed(admin, "room remove names Dave").out()).contains("removed " + unlisted.endpoint());
     }
 

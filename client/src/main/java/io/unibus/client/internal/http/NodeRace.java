@@ -56,7 +56,7 @@ final class NodeRace {
         while (silent.size() + unready.size() < nodes.size()) {
             if (asked < nodes.size()) {
                 NodeHttp next = nodes.get(asked++);
-                threads.execute(() -> answers.add(ask(next)));
+                threads.execute(() -> report(next, answers));
             }
             boolean areAllAsked = asked == nodes.size();
             Answer answer = answers.poll(areAllAsked ? GRACE_MILLIS : HEAD_START_MILLIS, TimeUnit.MILLISECONDS);
@@ -76,6 +76,16 @@ final class NodeRace {
                     "none of the nodes " + urls + " answers; " + silent.get(0).getMessage(), silent.get(0));
         }
         return unready.get(0);
+    }
+
+    /** Reports also after an {@link Error}, since the race waits for each node. */
+    private static void report(NodeHttp node, BlockingQueue<Answer> answers) {
+        Answer answer = new Answer(node, false, Optional.empty());
+        try {
+            answer = ask(node);
+        } finally {
+            answers.add(answer);
+        }
     }
 
     private static Answer ask(NodeHttp node) {

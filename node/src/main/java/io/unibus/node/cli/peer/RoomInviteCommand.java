@@ -53,9 +53,12 @@ final class RoomInviteCommand extends OneRoomCommand {
         Member invited = withRooms(identity, client, rooms -> rooms.invite(room, endpoint, role, memberName));
         json.print(out(), invited::writeFields, () -> print(List.of(invited)));
         if (isKnownToBeUnlisted(client)) {
+            String asAdmin = peer().profile()
+                    .map(profile -> "--profile " + profile.file())
+                    .orElse("--identity FILE");
             new StderrNotices(spec.commandLine().getErr())
                     .tell(endpoint + " is not on the allowlist, so a node with bus-auth enforce refuses it: add it"
-                            + " with `unibus user add " + endpoint + " --handle NAME`");
+                            + " with `unibus user add " + endpoint + " --handle NAME " + asAdmin + "`");
         }
     }
 
