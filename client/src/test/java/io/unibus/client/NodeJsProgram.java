@@ -43,7 +43,9 @@ public final class NodeJsProgram {
     public static void install() throws IOException, InterruptedException {
         requireNodeJs();
         copy(SOURCES, DIRECTORY);
-        copy(SOURCES.resolve("calls"), DIRECTORY.resolve("calls"));
+        for (String folder : List.of("calls", "websocket")) {
+            copy(SOURCES.resolve(folder), DIRECTORY.resolve(folder));
+        }
         Path lock = DIRECTORY.resolve("package-lock.json");
         if (!Files.exists(INSTALLED) || Files.mismatch(lock, INSTALLED) >= 0) {
             installPackages();
@@ -86,6 +88,13 @@ public final class NodeJsProgram {
             throw new AssertionError(String.join(" ", command) + " ended with " + describe(ended));
         }
         return ended.output;
+    }
+
+    /** Runs a command that needs the global {@code WebSocket}, which Node.js 20 has by a flag, and returns its output. */
+    public static String runWithWebSocket(String script, String... words) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("--no-warnings", script));
+        command.addAll(List.of(words));
+        return run("--experimental-websocket", command);
     }
 
     /** Starts a command of the program, which the caller ends. */

@@ -112,7 +112,7 @@ final class BusIT {
         assertThat(monitoring).startsWith("http://127.0.0.1:");
         assertThat(Http.get(URI.create(monitoring), "/varz").status()).isEqualTo(200);
         assertThat(node.child().listeningAddresses())
-                .hasSize(2)
+                .hasSize(3)
                 .allSatisfy(address -> assertThat(address).startsWith("0100007F:")); // 127.0.0.1
     }
 
@@ -124,6 +124,9 @@ final class BusIT {
                 .object("nats")
                 .orElseThrow();
         assertThat(nats.string("monitoring")).isEmpty();
-        assertThat(node.child().listeningAddresses()).hasSize(1);
+        assertThat(node.child().listeningAddresses())
+                .as("for NATS, and for the WebSockets that the node relays")
+                .hasSize(2)
+                .allSatisfy(address -> assertThat(address).startsWith("0100007F:"));
     }
 }

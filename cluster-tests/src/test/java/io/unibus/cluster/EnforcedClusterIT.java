@@ -6,6 +6,7 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
+import io.unibus.client.RawWebSocket;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Handle;
@@ -159,6 +160,24 @@ final class EnforcedClusterIT {
         print("closed after a revocation", millis);
         assertThat(Collections.max(millis)).isLessThanOrEqualTo(LOSS_BOUND.toMillis());
         assertThat(crowd.lost()).isZero();
+    }
+
+    @Test
+    void revocationAtAnotherNodeClosesAWebSocketWithinASecond() throws IOException {
+        useSharedCluster();
+        Identity user = newUser(2);
+        try (RawWebSocket member = RawWebSocket.to(cluster.node(2).url())) {
+            assertThat(member.info()).as("the inner ports of other nodes").doesNotContain("connect_urls");
+            assertThat(member.logIn(user)).isEqualTo("PONG");
+
+            api(1, ADMIN).revokeUser(user.endpoint());
+            long answered = System.nanoTime();
+            member.awaitEnd();
+
+            long millis = (System.nanoTime() - answered) / 1_000_000;
+            print("a WebSocket closed after a revocation", List.of(millis));
+            assertThat(millis).isLessThanOrEqualTo(LOSS_BOUND.toMillis());
+        }
     }
 
     @Test

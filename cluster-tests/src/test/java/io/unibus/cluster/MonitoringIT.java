@@ -61,9 +61,10 @@ final class MonitoringIT {
                             .string("monitoring"))
                     .isEmpty();
             assertThat(portsOf(node))
-                    .as("listening sockets of the server of %s: for peers and for nodes", node)
-                    .hasSize(2)
-                    .noneMatch(address -> address.startsWith(LOOPBACK));
+                    .as("listening sockets of the server of %s: for peers, for nodes, and for /bus on loopback", node)
+                    .hasSize(3)
+                    .filteredOn(address -> address.startsWith(LOOPBACK))
+                    .hasSize(1);
         }
     }
 

@@ -22,10 +22,11 @@ final class ClientFaults {
 
     /**
      * Matches a complaint about a client. The client chooses its own name, which the server writes in quotes and with
-     * quotes in it escaped.
+     * quotes in it escaped. A client whose request for WebSocket is refused has no id yet.
      */
     private static final Pattern CLIENT_COMPLAINT =
-            Pattern.compile("(?<host>\\S+):\\d+ - [cwm]id:\\d+ - (?:\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\" - ){0,2}"
+            Pattern.compile("(?<host>\\S+):\\d+ - (?:[cwm]id:\\d+ - |(?=websocket handshake error))"
+                    + "(?:\"[^\"\\\\]*+(?:\\\\.[^\"\\\\]*+)*+\" - ){0,2}"
                     + "(?<complaint>.*)");
 
     /**

@@ -30,6 +30,16 @@ final class ClientFaultsTest {
     }
 
     @Test
+    void refusedRequestForWebSocketIsTheClientsFault() {
+        String refused = "127.0.0.1:35716 - websocket handshake error: origin not allowed: not in the allowed list";
+
+        assertThat(ClientFaults.isClientFault(new LogLine(Level.ERROR, refused)))
+                .isTrue();
+        assertThat(accept(refused)).isEqualTo(refused);
+        assertThat(accept(refused.replace("35716", "35717"))).isEmpty();
+    }
+
+    @Test
     void longComplaintIsCut() {
         assertThat(accept(FORBIDDEN + "x".repeat(4_000)))
                 .startsWith(FORBIDDEN)
