@@ -35,6 +35,7 @@
  *   <li>{@code unibus-request-N} (up to 8): the list of rooms, opening rooms, chains, lookups of sent frames. Waits for
  *       HTTP, disk.
  *   <li>{@code unibus-connection-1} (1): connects and subscribes. Waits for the bus.
+ *   <li>{@code unibus-dial-N} (one for each address that is being tried): logs in there, and ends. Waits for the bus.
  *   <li>{@code unibus-outbox-1} (1): seals, sends, completes receipts. Waits for the bus.
  *   <li>the JVM's common pool: helps to verify a page of a history. Waits for nothing.
  *   <li>{@code unibus-probe-N} (one for each given URL, if there are several): finds a ready node at the start. Waits for it.

@@ -39,7 +39,7 @@ final class TransportOption {
                 case "websocket" -> Transport.WEBSOCKET;
                 default ->
                     throw new TypeConversionException(
-                            "--transport or UNIBUS_TRANSPORT is auto, nats or websocket, not '" + text + "'");
+                            "it and UNIBUS_TRANSPORT take auto, nats or websocket, not '" + text + "'");
             };
         }
     }
