@@ -810,7 +810,7 @@ paths:
       operationId: bus
       tags: [operations]
       summary: The bus, as NATS over WebSocket
-      description: Clients log in within NATS. An `Origin` must be the node's own, or one of `--bus-origins`.
+      description: Anyone; clients log in within NATS. An `Origin` must be the node's own, or one of `--bus-origins`.
       security: []
       responses:
         "101": { description: The connection is a WebSocket to the bus. }

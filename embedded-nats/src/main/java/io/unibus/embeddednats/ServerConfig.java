@@ -145,7 +145,7 @@ public final class ServerConfig {
         }
 
         /**
-         * Also accepts clients over WebSocket, for a relay on this host: on 127.0.0.1, at {@link
+         * Accepts clients over WebSocket too, for a relay on this host: on 127.0.0.1, at {@link
          * NatsServer#webSocketAddress}. They log in as other clients do, but without TLS, whatever {@link #clientTls}
          * says. Web pages are refused, and quiet connections get a ping every 20 seconds.
          */

@@ -113,7 +113,9 @@ public final class BusUpgrade implements HttpHandler {
             budget.release(client);
             bus.relayed().remove(id);
         });
-        splice.open();
+        if (!splice.open()) {
+            return;
+        }
         exchange.getResponseHeaders()
                 .put(
                         Headers.SEC_WEB_SOCKET_ACCEPT,
@@ -132,6 +134,8 @@ public final class BusUpgrade implements HttpHandler {
     }
 
     private void refuse(HttpServerExchange exchange, Problem problem) {
-        AnswerSender.send(exchange, problem.answer(), limits);
+        if (exchange.getConnection().isOpen()) { // the server may have stopped during the handshake
+            AnswerSender.send(exchange, problem.answer(), limits);
+        }
     }
 }

@@ -44,13 +44,18 @@ final class Splice implements SplicePump.Listener {
         this.release = release;
     }
 
-    /** Takes charge of both connections, before the client gets its answer. Closes them unless it is started in time. */
-    void open() {
+    /**
+     * Takes charge of both connections, before the client gets its answer. Closes them unless it is started in time.
+     *
+     * @return false if the client's connection is closed already
+     */
+    boolean open() {
         closeAfter(limits.head());
         client.addCloseListener(connection -> close());
         if (!client.isOpen()) {
             close();
         }
+        return !closed;
     }
 
     /**
