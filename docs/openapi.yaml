@@ -50,6 +50,8 @@ tags:
     description: Room keys, each sealed to one member. The node cannot open them.
   - name: users
     description: The allowlist.
+  - name: invitations
+    description: Public keys whose holders may join the bus or a room.
   - name: operations
     description: Health, state and metrics, for those who run the node.
 
@@ -821,6 +823,201 @@ paths:
         "500": { $ref: "#/components/responses/Failed" }
         "503": { $ref: "#/components/responses/Busy" }
 
+  /invitations:
+    get:
+      operationId: listInvitations
+      tags: [invitations]
+      summary: List invitations
+      description: The caller's own; for admins, those of everybody.
+      parameters:
+        - $ref: "#/components/parameters/PageLimit"
+        - $ref: "#/components/parameters/Cursor"
+      responses:
+        "200":
+          description: The invitations, ordered by id; at most 200 on a page.
+          headers:
+            Link: { $ref: "#/components/headers/NextPage" }
+            Unibus-Next-Cursor: { $ref: "#/components/headers/NextCursor" }
+          content:
+            application/json:
+              schema:
+                type: array
+                items: { $ref: "#/components/schemas/Invitation" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+    post:
+      operationId: registerInvitation
+      tags: [invitations]
+      summary: Register an invitation
+      description: For owners of its room. With a handle or the role admin, only for admins. Harmless to repeat.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/InvitationTerms" }
+      responses:
+        "201":
+          description: The invitation.
+          headers: { Location: { $ref: "#/components/headers/Location" } }
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Invitation" }
+        "400": { $ref: "#/components/responses/MalformedBody" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403":
+          description: The caller may not give what the invitation gives, or was refused as a user. `admin-only`, `owner-only`, `user-revoked`, `user-unknown`.
+          content:
+            application/problem+json:
+              schema:
+                title: RegisterInvitationForbiddenProblem
+                allOf:
+                  - $ref: "#/components/schemas/Problem"
+                  - properties: { code: { enum: [admin-only, owner-only, user-revoked, user-unknown] } }
+        "404": { $ref: "#/components/responses/RoomNotFound" }
+        "408": { $ref: "#/components/responses/BodyTooSlow" }
+        "409":
+          description: A user has the handle (`handle-taken`), another invitation has the id (`invitation-exists`), or the caller has too many (`user-limit`).
+          content:
+            application/problem+json:
+              schema:
+                title: RegisterInvitationConflictProblem
+                allOf:
+                  - $ref: "#/components/schemas/Problem"
+                  - properties: { code: { enum: [handle-taken, invitation-exists, user-limit] } }
+        "413": { $ref: "#/components/responses/BodyTooLarge" }
+        "415": { $ref: "#/components/responses/ContentCoded" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/WriteUnavailable" }
+
+  /invitations/{invitation}:
+    parameters:
+      - $ref: "#/components/parameters/Invitation"
+    get:
+      operationId: getInvitation
+      tags: [invitations]
+      summary: Read an invitation with its uses
+      description: For its inviter and admins.
+      responses:
+        "200":
+          description: The invitation.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Invitation" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/InvitationUnknown" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
+  /invitations/{invitation}/revoke:
+    parameters:
+      - $ref: "#/components/parameters/Invitation"
+    post:
+      operationId: revokeInvitation
+      tags: [invitations]
+      summary: Revoke an invitation, for ever
+      description: For its inviter and admins. No body. Who has joined stays. If it has ended already, nothing changes.
+      responses:
+        "200":
+          description: The invitation.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Invitation" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/InvitationUnknown" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/WriteUnavailable" }
+
+  /invitations/{invitation}/void:
+    parameters:
+      - $ref: "#/components/parameters/Invitation"
+    post:
+      operationId: voidInvitation
+      tags: [invitations]
+      summary: End an invitation because a member was removed from its room
+      description: Like a revocation, but joiners get `invitation-void`.
+      responses:
+        "200":
+          description: The invitation.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Invitation" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/InvitationUnknown" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/WriteUnavailable" }
+
+  /invitations/{invitation}/redeem:
+    parameters:
+      - $ref: "#/components/parameters/Invitation"
+    post:
+      operationId: redeemInvitation
+      tags: [invitations]
+      summary: Use an invitation
+      description: |
+        For whoever has its key; the caller need not be on the allowlist. Counts one use for each endpoint, then adds or promotes the user as
+        the terms say. A repetition succeeds until the invitation is revoked or void. After 20 unknown invitations of one address in a
+        minute, further ones get 429.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/InvitationProof" }
+      responses:
+        "200":
+          description: The use is counted.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/RedeemAnswer" }
+        "400": { $ref: "#/components/responses/MalformedBody" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403":
+          description: The caller was revoked (`user-revoked`), or is no user while the invitation adds none (`invitation-for-users`).
+          content:
+            application/problem+json:
+              schema:
+                title: RedeemInvitationForbiddenProblem
+                allOf:
+                  - $ref: "#/components/schemas/Problem"
+                  - properties: { code: { enum: [user-revoked, invitation-for-users] } }
+        "404": { $ref: "#/components/responses/InvitationUnknown" }
+        "408": { $ref: "#/components/responses/BodyTooSlow" }
+        "409":
+          description: |
+            `invitation-expired`, `invitation-used`, `invitation-revoked`; `invitation-void`, also when its inviter could no longer make it;
+            `user-revoked`, when the caller was revoked just now.
+          content:
+            application/problem+json:
+              schema:
+                title: RedeemInvitationConflictProblem
+                allOf:
+                  - $ref: "#/components/schemas/Problem"
+                  - properties: { code: { enum: [invitation-expired, invitation-used, invitation-revoked, invitation-void, user-revoked] } }
+        "413": { $ref: "#/components/responses/BodyTooLarge" }
+        "415": { $ref: "#/components/responses/ContentCoded" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/WriteUnavailable" }
+
   /livez:
     get:
       operationId: livez
@@ -977,6 +1174,11 @@ components:
       required: true
       description: In lower or upper case.
       schema: { $ref: "#/components/schemas/EndpointGiven" }
+    Invitation:
+      name: invitation
+      in: path
+      required: true
+      schema: { $ref: "#/components/schemas/InvitationId" }
     ApiLevel:
       name: Unibus-Api-Level
       in: header
@@ -1281,6 +1483,72 @@ components:
         created_at: { $ref: "#/components/schemas/Time" }
         updated_at: { $ref: "#/components/schemas/Time" }
 
+    InvitationId:
+      type: string
+      pattern: "^[0-9a-f]{64}$"
+      description: The Ed25519 public key of an invitation.
+    InvitationSignature:
+      type: string
+      pattern: "^[A-Za-z0-9+/]{85}[AQgw]==$"
+      description: |
+        Ed25519 by the invitation's key, in base64, of three fields, each after its length in two bytes (big endian): `unibus invitation v1`,
+        the room id (empty without a room), and the 32 bytes of the joiner's public key.
+    InvitationTerms:
+      type: object
+      additionalProperties: false
+      required: [id, expires_at]
+      description: Needs a room, a handle or the role admin, and expires within 366 days.
+      properties:
+        id: { $ref: "#/components/schemas/InvitationId" }
+        room_id: { $ref: "#/components/schemas/RoomId" }
+        handle:
+          $ref: "#/components/schemas/Handle"
+          description: The handle of new users, followed by `-2`, `-3` and so on for later ones. Without it, nobody is added to the allowlist.
+        role:
+          $ref: "#/components/schemas/UserRole"
+          description: The role of new users, `member` by default; `admin` also promotes a user who exists.
+        uses: { type: integer, minimum: 1, maximum: 100, default: 1 }
+        expires_at: { $ref: "#/components/schemas/Time" }
+    Invitation:
+      type: object
+      additionalProperties: false
+      required: [id, role, uses, expires_at, status, created_at, redemptions]
+      properties:
+        id: { $ref: "#/components/schemas/InvitationId" }
+        room_id: { $ref: "#/components/schemas/RoomId" }
+        handle: { $ref: "#/components/schemas/Handle" }
+        role: { $ref: "#/components/schemas/UserRole" }
+        uses: { type: integer, minimum: 1, maximum: 100 }
+        expires_at: { $ref: "#/components/schemas/Time" }
+        inviter:
+          $ref: "#/components/schemas/Endpoint"
+          description: Missing if it was made on the host of a node.
+        status: { type: string, enum: [active, revoked, void] }
+        created_at: { $ref: "#/components/schemas/Time" }
+        redemptions:
+          type: array
+          items: { $ref: "#/components/schemas/Redemption" }
+    Redemption:
+      type: object
+      additionalProperties: false
+      required: [endpoint, signature, redeemed_at]
+      properties:
+        endpoint: { $ref: "#/components/schemas/Endpoint" }
+        signature: { $ref: "#/components/schemas/InvitationSignature" }
+        redeemed_at: { $ref: "#/components/schemas/Time" }
+    InvitationProof:
+      type: object
+      additionalProperties: false
+      required: [signature]
+      properties:
+        signature: { $ref: "#/components/schemas/InvitationSignature" }
+    RedeemAnswer:
+      type: object
+      additionalProperties: false
+      required: [expires_at]
+      properties:
+        user: { $ref: "#/components/schemas/User" }
+        expires_at: { $ref: "#/components/schemas/Time" }
     Checks:
       type: object
       description: For each check "ok", or a sentence that describes the problem.
@@ -1312,6 +1580,11 @@ components:
         store: { $ref: "#/components/schemas/StatusStore" }
         nats: { $ref: "#/components/schemas/StatusNats" }
         cluster: { $ref: "#/components/schemas/Cluster" }
+        urls:
+          type: array
+          x-api-level: 2
+          description: The URLs at which peers reach this node and the other living nodes of its cluster.
+          items: { type: string }
         bus_auth: { type: string, enum: ["off", soft, enforce] }
         tls: { $ref: "#/components/schemas/StatusTls" }
         backup: { $ref: "#/components/schemas/StatusBackup", x-api-level: 2 }
@@ -1548,7 +1821,7 @@ components:
     MalformedParameter:
       description: |
         A part of the path or query, or the header `Unibus-Endpoint`, is malformed. `malformed-room-id`,
-        `malformed-endpoint`, `malformed-epoch`, `malformed-from`, `malformed-after`, `malformed-limit`, `malformed-cursor`; `malformed-caller`: there is more than one `Unibus-Endpoint`;
+        `malformed-endpoint`, `malformed-invitation-id`, `malformed-epoch`, `malformed-from`, `malformed-after`, `malformed-limit`, `malformed-cursor`; `malformed-caller`: there is more than one `Unibus-Endpoint`;
         `http-400`: the head of the request is malformed.
       content:
         application/problem+json:
@@ -1556,12 +1829,12 @@ components:
             title: MalformedParameterProblem
             allOf:
               - $ref: "#/components/schemas/Problem"
-              - properties: { code: { enum: [malformed-room-id, malformed-endpoint, malformed-epoch, malformed-from, malformed-after, malformed-limit, malformed-cursor, malformed-caller, http-400] } }
+              - properties: { code: { enum: [malformed-room-id, malformed-endpoint, malformed-invitation-id, malformed-epoch, malformed-from, malformed-after, malformed-limit, malformed-cursor, malformed-caller, http-400] } }
     MalformedBody:
       description: |
         The body or a parameter is malformed. `malformed-json` (also an unknown, duplicate or missing field, or one of
         the wrong type), `malformed-room-id`, `malformed-endpoint`, `malformed-epoch`, `malformed-subject`, `malformed-handle`,
-        `malformed-role`, `malformed-sealed-key`, `malformed-room-link`, `malformed-history`, `malformed-caller` (more than one header `Unibus-Endpoint`),
+        `malformed-role`, `malformed-sealed-key`, `malformed-room-link`, `malformed-history`, `malformed-invitation`, `malformed-invitation-id`, `malformed-caller` (more than one header `Unibus-Endpoint`),
         `http-400` (the head of the request).
       content:
         application/problem+json:
@@ -1583,6 +1856,8 @@ components:
                       - malformed-sealed-key
                       - malformed-room-link
                       - malformed-history
+                      - malformed-invitation
+                      - malformed-invitation-id
                       - malformed-caller
                       - http-400
           examples:
@@ -1665,6 +1940,15 @@ components:
             allOf:
               - $ref: "#/components/schemas/Problem"
               - properties: { code: { enum: [user-not-found] } }
+    InvitationUnknown:
+      description: There is no such invitation, the caller may not read it, or its key has not made the signature. `invitation-unknown`.
+      content:
+        application/problem+json:
+          schema:
+            title: InvitationUnknownProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [invitation-unknown] } }
     KeysDoNotCoverMembers:
       description: |
         The sealed keys are not for exactly the members: an encrypted room needs one for each member, other rooms none; see

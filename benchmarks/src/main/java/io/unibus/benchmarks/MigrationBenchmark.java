@@ -205,6 +205,7 @@ final class MigrationBenchmark {
                 };
             case LINKS -> new Entry[] {new Entry(Bucket.ROOMS, "link." + room + "." + record.number(), 400)};
             case DELETED_ROOMS -> new Entry[] {new Entry(Bucket.ROOMS, "room." + room, 60)};
+            case INVITATIONS -> new Entry[] {new Entry(Bucket.USERS, "_invitation." + room, 320)};
         };
     }
 }

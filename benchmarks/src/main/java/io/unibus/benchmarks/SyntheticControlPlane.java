@@ -77,7 +77,7 @@ final class SyntheticControlPlane implements SnapshotSource {
                 new Numbered(
                         rooms * EPOCHS * MEMBERS,
                         n -> key(n / MEMBERS / EPOCHS, 1 + n / MEMBERS % EPOCHS, n % MEMBERS));
-            case LINKS, DELETED_ROOMS -> new Numbered(0, SyntheticControlPlane::user);
+            case LINKS, DELETED_ROOMS, INVITATIONS -> new Numbered(0, SyntheticControlPlane::user);
         };
     }
 

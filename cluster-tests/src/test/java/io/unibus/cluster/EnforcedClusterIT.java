@@ -9,20 +9,28 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.RawWebSocket;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.AddUserRequest;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.InvitationProof;
+import io.unibus.protocol.invitation.InvitationTerms;
+import io.unibus.protocol.invitation.Redemption;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -139,6 +147,51 @@ final class EnforcedClusterIT {
             }
         }
         return crowd;
+    }
+
+    @Test
+    void tenOfFiftyJoinersWhoRaceAtThreeNodesGetIn() {
+        useSharedCluster();
+        Identity key = newIdentity();
+        InvitationId id = InvitationId.ofPublicKey(key.endpoint().publicKey());
+        Instant expiry = Instant.now().plus(Duration.ofHours(1));
+        api(1, ADMIN)
+                .registerInvitation(new InvitationTerms(
+                        id, Optional.empty(), Optional.of(new Handle("racer")), UserRole.MEMBER, 10, expiry));
+        CompletableFuture<Void> start = new CompletableFuture<>();
+        List<CompletableFuture<String>> races = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            ControlPlaneClient joiner = api(1 + i % 3, newIdentity());
+            InvitationProof proof = InvitationProof.sign(key::sign, Optional.empty(), joiner.caller());
+            races.add(start.thenApplyAsync(begun -> handleOrCode(joiner, id, proof), task -> new Thread(task).start()));
+        }
+        start.complete(null);
+        List<String> answers = races.stream().map(CompletableFuture::join).toList();
+
+        assertThat(answers).filteredOn("invitation-used"::equals).hasSize(40);
+        assertThat(answers)
+                .filteredOn(answer -> answer.startsWith("racer"))
+                .hasSize(10)
+                .doesNotHaveDuplicates();
+        List<Endpoint> counted = api(2, ADMIN).invitation(id).redemptions().stream()
+                .map(Redemption::endpoint)
+                .toList();
+        assertThat(api(2, ADMIN).users())
+                .filteredOn(user -> user.handle().value().startsWith("racer"))
+                .extracting(User::endpoint)
+                .containsExactlyInAnyOrderElementsOf(counted);
+    }
+
+    private static String handleOrCode(ControlPlaneClient joiner, InvitationId id, InvitationProof proof) {
+        try {
+            return joiner.redeemInvitation(id, proof)
+                    .user()
+                    .orElseThrow()
+                    .handle()
+                    .value();
+        } catch (ProblemException e) {
+            return e.code();
+        }
     }
 
     @Test

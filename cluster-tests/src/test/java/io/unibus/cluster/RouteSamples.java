@@ -11,6 +11,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import java.net.URI;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -30,6 +31,7 @@ final class RouteSamples {
     private static final String BODY = "      requestBody:";
     private static final RoomPolicy PLAIN = new RoomPolicy(false);
     private static final int GUESTS = 40;
+    private static final String INVITATION = "5a".repeat(32);
 
     private final String host;
     private final Identity admin;
@@ -80,6 +82,12 @@ final class RouteSamples {
                 List.of("", "{" + signed.substring(1)),
                 "POST /rooms/{room}/rekey",
                 List.of("{\"epoch\":2," + keys + ",\"remove\":[\"GUEST\"]" + signed),
+                "POST /invitations",
+                List.of("{\"id\":\"" + INVITATION + "\",\"room_id\":\"" + sealed
+                        + "\",\"handle\":\"new\",\"uses\":2,\"expires_at\":\""
+                        + Instant.now().plus(Duration.ofDays(1)) + "\"}"),
+                "POST /invitations/{invitation}/redeem",
+                List.of("{\"signature\":\"" + "A".repeat(86) + "==\"}"),
                 "POST /users",
                 List.of("{\"endpoint\":\"GUEST\",\"handle\":\"bob\",\"role\":\"member\"}"),
                 "POST /users/{endpoint}/rename",
@@ -125,8 +133,10 @@ final class RouteSamples {
                 : rooms.get(random.nextInt(rooms.size())).value();
         String endpoint =
                 harmful || random.nextBoolean() ? guest : admin.endpoint().nkey();
-        String target =
-                parts[1].replace("{room}", room).replace("{endpoint}", endpoint).replace("{node}", "n1");
+        String target = parts[1].replace("{room}", room)
+                .replace("{endpoint}", endpoint)
+                .replace("{invitation}", INVITATION)
+                .replace("{node}", "n1");
         return new RequestText(
                 parts[0],
                 target + (parts[0].equals("GET") && random.nextInt(3) == 0 ? "?limit=10&after=0&from=1" : ""),

@@ -6,6 +6,7 @@ import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
+import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.protocol.Endpoint;
 import io.unibus.store.Store;
@@ -45,6 +46,18 @@ final class ControlModule {
                 hints,
                 histories,
                 config.userLimits());
+    }
+
+    @Provides
+    @Singleton
+    static InvitationRedeemer invitationRedeemer(
+            Store store,
+            InstantSource clock,
+            LongSupplier nanoTime,
+            NodeConfig config,
+            AuditLog auditLog,
+            Consumer<Set<Endpoint>> hints) {
+        return new InvitationRedeemer(store, clock, nanoTime, config.busAuth(), auditLog, hints);
     }
 
     @Provides

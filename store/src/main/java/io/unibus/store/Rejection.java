@@ -438,4 +438,7 @@ public sealed interface Rejection {
                     + " add --admin`.";
         }
     }
+
+    /** A refusal that concerns an invitation. */
+    record OfInvitation(RejectionCode type, String detail) implements Rejection {}
 }

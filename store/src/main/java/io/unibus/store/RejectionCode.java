@@ -31,6 +31,14 @@ public enum RejectionCode {
     LAST_ADMIN("last-admin", Kind.CONFLICT),
     KEYS_DO_NOT_COVER_MEMBERS("keys-do-not-cover-members", Kind.INVALID),
     LINK_DOES_NOT_MATCH("link-does-not-match", Kind.INVALID),
+    INVITATION_UNKNOWN("invitation-unknown", Kind.NOT_FOUND),
+    INVITATION_FOR_USERS("invitation-for-users", Kind.FORBIDDEN),
+    INVITATION_EXISTS("invitation-exists", Kind.CONFLICT),
+    INVITATION_EXPIRED("invitation-expired", Kind.CONFLICT),
+    INVITATION_USED("invitation-used", Kind.CONFLICT),
+    INVITATION_REVOKED("invitation-revoked", Kind.CONFLICT),
+    INVITATION_VOID("invitation-void", Kind.CONFLICT),
+    TOO_MANY_REQUESTS("too-many-requests", Kind.TOO_FAST),
     TOO_MANY_CHANGES("too-many-changes", Kind.TOO_FAST);
 
     /** The kind of a reason, which decides the HTTP status. */

@@ -6,8 +6,8 @@ import io.unibus.protocol.User;
 import java.time.Instant;
 import java.util.List;
 
-/** Stores the users of the allowlist, with the guarantees of {@link Store}. */
-public interface UserStore extends UserLookup {
+/** Stores the users of the allowlist and the invitations, with the guarantees of {@link Store}. */
+public interface UserStore extends UserLookup, InvitationStore {
     /** Returns a page of {@link #users()}. */
     List<User> users(PageRequest<Endpoint> page);
 
@@ -39,4 +39,10 @@ public interface UserStore extends UserLookup {
      * with {@link Rejection.LastAdmin}, also when the last two admins are revoked concurrently.
      */
     Outcome<User> revokeUser(Endpoint endpoint, Instant at);
+
+    /**
+     * Makes a user an admin; returns an admin unchanged. Refused with {@link Rejection.UserNotFound} or {@link
+     * Rejection.UserRevoked}.
+     */
+    Outcome<User> promoteUser(Endpoint endpoint, Instant at);
 }

@@ -9,6 +9,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainDigest;
 import io.unibus.protocol.chain.ChainHead;
+import io.unibus.store.invitation.InvitationRejections;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +49,8 @@ final class RejectionTest {
             new Rejection.OwnerOnly(ROOM),
             new Rejection.AdminOnly(),
             new Rejection.CallerUnknown(endpoint(1)),
-            new Rejection.CallerRevoked(endpoint(1)));
+            new Rejection.CallerRevoked(endpoint(1)),
+            InvitationRejections.unknown());
 
     @Test
     void theListHereIsComplete() {
@@ -95,7 +97,8 @@ final class RejectionTest {
                         "owner-only",
                         "admin-only",
                         "user-unknown",
-                        "user-revoked");
+                        "user-revoked",
+                        "invitation-unknown");
     }
 
     @Test

@@ -40,6 +40,8 @@ import io.unibus.protocol.UserRole;
 import io.unibus.protocol.UserStatus;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.invitation.Redemption;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.errors.StoreException;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,6 +56,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -323,6 +326,68 @@ public abstract class StoreContract {
                             Outcome.done(added), Outcome.refused(new Rejection.UserExists(endpoint(round))));
             assertThat(store.findUser(endpoint(round))).contains(added);
         }
+    }
+
+    @Test
+    void promotionKeepsTheHandleAndRefusesUnknownAndRevokedUsers() {
+        store.addUser(member(ALICE));
+        store.addUser(member(BOB));
+        store.revokeUser(BOB, LATER);
+        User promoted = new User(ALICE, member(ALICE).handle(), UserRole.ADMIN, UserStatus.ACTIVE, NOW, LATER);
+        assertThat(store.promoteUser(ALICE, LATER)).isEqualTo(Outcome.done(promoted));
+        assertThat(store.promoteUser(ALICE, LATER.plusSeconds(1))).isEqualTo(Outcome.done(promoted));
+        assertThat(store.findUser(ALICE)).contains(promoted);
+        assertThat(store.hasAdmin()).isTrue();
+        assertThat(store.promoteUser(BOB, LATER)).isEqualTo(Outcome.refused(new Rejection.UserRevoked(BOB)));
+        assertThat(store.promoteUser(NOBODY, LATER)).isEqualTo(Outcome.refused(new Rejection.UserNotFound(NOBODY)));
+    }
+
+    // Invitations
+
+    @Test
+    void invitationsAreKeptListedAndRemoved() throws Exception {
+        RegisteredInvitation ofHost = StoreFixtures.add(store, StoreFixtures.registered(1, Optional.empty()));
+        RegisteredInvitation third = StoreFixtures.add(store, StoreFixtures.registered(3, Optional.of(ALICE)));
+        StoreFixtures.add(store, StoreFixtures.registered(2, Optional.of(ALICE)));
+        RegisteredInvitation used = done(StoreFixtures.redeem(store, 2, BOB));
+        store.close();
+        store = open();
+
+        assertThat(store.findInvitation(used.id())).contains(used);
+        assertThat(store.users()).isEmpty();
+        assertThat(store.invitations(Optional.empty(), PageRequest.first(2))).containsExactly(ofHost, used);
+        assertThat(store.invitations(Optional.of(ALICE), PageRequest.first(1))).containsExactly(used);
+        assertThat(store.invitations(Optional.of(ALICE), new PageRequest<>(Optional.of(used.id()), 9)))
+                .containsExactly(third);
+        assertThat(store.invitationsExpiredBefore(used.terms().expiresAt(), 9)).containsExactly(ofHost.id());
+
+        store.removeInvitation(ofHost.id());
+        store.removeInvitation(ofHost.id());
+        assertThat(store.findLatestInvitation(ofHost.id())).isEmpty();
+        assertThat(StoreFixtures.add(store, ofHost)).isEqualTo(ofHost);
+        assertThat(store.findInvitation(ofHost.id())).contains(ofHost);
+    }
+
+    @Test
+    void concurrentChangesOfAnInvitationLoseNoneAndExceedNoLimit() {
+        StoreFixtures.add(store, StoreFixtures.registered(1, Optional.empty()));
+        List<Endpoint> joiners =
+                IntStream.range(0, 14).mapToObj(StoreFixtures::endpoint).toList();
+        List<CompletableFuture<Boolean>> uses = joiners.stream()
+                .map(joiner -> CompletableFuture.supplyAsync(
+                        () -> StoreFixtures.redeem(store, 1, joiner) instanceof Outcome.Done,
+                        task -> new Thread(task).start()))
+                .toList();
+        List<Endpoint> admitted = joiners.stream()
+                .filter(joiner -> uses.get(joiners.indexOf(joiner)).join())
+                .toList();
+
+        assertThat(admitted).hasSize(10);
+        assertThat(store.findInvitation(StoreFixtures.invitationId(1))
+                        .orElseThrow()
+                        .redemptions())
+                .extracting(Redemption::endpoint)
+                .containsExactlyInAnyOrderElementsOf(admitted);
     }
 
     // Rooms

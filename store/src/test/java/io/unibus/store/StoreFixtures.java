@@ -14,6 +14,13 @@ import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.InvitationProof;
+import io.unibus.protocol.invitation.InvitationStatus;
+import io.unibus.protocol.invitation.InvitationTerms;
+import io.unibus.protocol.invitation.Redemption;
+import io.unibus.protocol.invitation.RegisteredInvitation;
+import io.unibus.store.invitation.InvitationRules;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -88,6 +95,34 @@ public final class StoreFixtures {
     }
 
     /** Returns the value of an outcome; fails if it is a refusal. */
+    /** Returns the id of an invitation; ids are ordered like their numbers. */
+    public static InvitationId invitationId(int number) {
+        return new InvitationId("%064x".formatted(number));
+    }
+
+    /** Returns an unused invitation with ten uses, which expires as many hours after {@link #NOW} as its number. */
+    public static RegisteredInvitation registered(int number, Optional<Endpoint> inviter) {
+        InvitationTerms terms = new InvitationTerms(
+                invitationId(number),
+                Optional.of(new RoomId("team")),
+                Optional.of(new Handle("Жанна")),
+                UserRole.MEMBER,
+                10,
+                NOW.plusSeconds(3600L * number));
+        return new RegisteredInvitation(terms, inviter, InvitationStatus.ACTIVE, NOW, List.of());
+    }
+
+    /** Adds an invitation unless its id is in use, and returns the one with that id. */
+    public static RegisteredInvitation add(Store store, RegisteredInvitation invitation) {
+        return done(store.changeInvitation(invitation.id(), found -> Outcome.done(found.orElse(invitation))));
+    }
+
+    /** Counts a use of an invitation that exists. */
+    public static Outcome<RegisteredInvitation> redeem(Store store, int number, Endpoint joiner) {
+        Redemption use = new Redemption(joiner, new InvitationProof("A".repeat(86) + "=="), NOW);
+        return store.changeInvitation(invitationId(number), found -> InvitationRules.redeem(found.orElseThrow(), use));
+    }
+
     public static <T> T done(Outcome<T> outcome) {
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return ((Outcome.Done<T>) outcome).value();

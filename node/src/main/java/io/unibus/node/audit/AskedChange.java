@@ -5,6 +5,9 @@ import io.unibus.protocol.Epoch;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.UserRole;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.InvitationStatus;
+import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.store.StoreChange;
 import java.util.Collection;
 import java.util.List;
@@ -12,14 +15,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A requested change of the store or of the cluster, as the audit log records it. Contains no key. Immutable.
+ * A requested change of the store or of the cluster, as the audit log records it. Contains no secret. Immutable.
  *
- * @param what the kind of change: a {@link StoreChange.Kind}, or {@code node-removed}
+ * @param what the kind of change: a {@link StoreChange.Kind}, {@code node-removed}, or a word that begins with {@code invitation-}
  * @param node the node that is removed
  * @param endpoint the endpoint that is added, removed or revoked
  * @param role the role that the endpoint is given; {@code admin} when an admin deletes a room
  * @param epoch the epoch that a rekey begins
  * @param removed the members that a rekey removes
+ * @param terms the terms of an invitation that is registered
  */
 public record AskedChange(
         String what,
@@ -28,7 +32,9 @@ public record AskedChange(
         Optional<Endpoint> endpoint,
         Optional<String> role,
         Optional<Epoch> epoch,
-        List<Endpoint> removed) {
+        List<Endpoint> removed,
+        Optional<InvitationId> invitation,
+        Optional<InvitationTerms> terms) {
     /** The answer to a request whose change was made. */
     public static final String DONE = "done";
 
@@ -37,6 +43,59 @@ public record AskedChange(
 
     public AskedChange {
         removed = List.copyOf(removed);
+    }
+
+    private AskedChange(
+            String what,
+            Optional<String> node,
+            Optional<RoomId> room,
+            Optional<Endpoint> endpoint,
+            Optional<String> role,
+            Optional<Epoch> epoch,
+            List<Endpoint> removed) {
+        this(what, node, room, endpoint, role, epoch, removed, Optional.empty(), Optional.empty());
+    }
+
+    /** Returns the registration of an invitation. */
+    public static AskedChange ofInvitation(InvitationTerms terms) {
+        return new AskedChange(
+                "invitation-created",
+                Optional.empty(),
+                terms.room(),
+                Optional.empty(),
+                Optional.of(terms.role().toString()),
+                Optional.empty(),
+                List.of(),
+                Optional.of(terms.id()),
+                Optional.of(terms));
+    }
+
+    /** Returns the use of an invitation by a joiner. */
+    public static AskedChange ofRedemption(InvitationTerms terms, Endpoint joiner) {
+        return new AskedChange(
+                "invitation-redeemed",
+                Optional.empty(),
+                terms.room(),
+                Optional.of(joiner),
+                Optional.of(terms.role().toString()),
+                Optional.empty(),
+                List.of(),
+                Optional.of(terms.id()),
+                Optional.empty());
+    }
+
+    /** Returns the end of an invitation, as revoked or void. */
+    public static AskedChange ofInvitationEnd(InvitationId id, InvitationStatus status) {
+        return new AskedChange(
+                status == InvitationStatus.VOID ? "invitation-voided" : "invitation-revoked",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                Optional.of(id),
+                Optional.empty());
     }
 
     /** Returns the creation of a room. */
@@ -135,6 +194,12 @@ public record AskedChange(
         endpoint.ifPresent(who -> json.field("endpoint", who.nkey()));
         role.ifPresent(word -> json.field("role", word));
         epoch.ifPresent(number -> json.field("epoch", number.number()));
+        invitation.ifPresent(id -> json.field("invitation", id.value()));
+        terms.ifPresent(given -> {
+            given.handle().ifPresent(handle -> json.field("handle", handle.value()));
+            json.field("uses", given.uses());
+            json.field("expires_at", given.expiresAt());
+        });
         if (!removed.isEmpty()) {
             json.strings(
                     "removed",

@@ -2,6 +2,7 @@ package io.unibus.node.control;
 
 import io.unibus.node.audit.AskedChange;
 import io.unibus.node.audit.AuditLog;
+import io.unibus.protocol.Endpoint;
 import io.unibus.store.Outcome;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.QuorumUnconfirmedException;
@@ -23,6 +24,8 @@ final class ChangeAudit {
     static final int MOST_REFUSALS = 20;
     static final int MOST_REFUSALS_OF_ALL = 200;
 
+    private static final String SIGNED = "signature";
+
     private final AuditLog auditLog;
     private final MinuteCounter refusals;
     private final MinuteCounter refusalsOfAll;
@@ -43,11 +46,33 @@ final class ChangeAudit {
             AskedChange requested,
             Supplier<Outcome<T>> change,
             Function<? super T, OptionalLong> revision) {
+        return run(asker(caller.endpoint(), caller.proof(), caller.address()), requested, change, revision);
+    }
+
+    /** Makes a change for a joiner, and writes the request with its outcome. */
+    <T> Outcome<T> run(Joiner joiner, AskedChange requested, Supplier<Outcome<T>> change) {
+        return run(
+                asker(joiner.endpoint(), joiner.proof(), joiner.address()),
+                requested,
+                change,
+                done -> OptionalLong.empty());
+    }
+
+    private static AskedChange.Asker asker(Endpoint endpoint, AdmittedCaller.Proof proof, String address) {
+        return new AskedChange.Asker(
+                endpoint.nkey(), proof == AdmittedCaller.Proof.SIGNATURE ? SIGNED : "none", address);
+    }
+
+    private <T> Outcome<T> run(
+            AskedChange.Asker caller,
+            AskedChange requested,
+            Supplier<Outcome<T>> change,
+            Function<? super T, OptionalLong> revision) {
         Outcome<T> outcome;
         try {
             outcome = change.get();
         } catch (OutcomeUnknownException e) {
-            write(caller, requested, "outcome-unknown", OptionalLong.empty());
+            auditLog.asked(caller, requested, "outcome-unknown", OptionalLong.empty());
             throw e;
         } catch (StoreException e) {
             writeRefusal(caller, requested, code(e));
@@ -56,18 +81,16 @@ final class ChangeAudit {
         if (outcome instanceof Outcome.Refused<T> refused) {
             writeRefusal(caller, requested, refused.rejection().code());
         } else {
-            write(caller, requested, AskedChange.DONE, revision.apply(((Outcome.Done<T>) outcome).value()));
+            auditLog.asked(caller, requested, AskedChange.DONE, revision.apply(((Outcome.Done<T>) outcome).value()));
         }
         return outcome;
     }
 
-    private void writeRefusal(AdmittedCaller caller, AskedChange requested, String code) {
+    private void writeRefusal(AskedChange.Asker caller, AskedChange requested, String code) {
         // a caller without a signature can use any name
-        String source = caller.proof() == AdmittedCaller.Proof.SIGNATURE
-                ? caller.endpoint().nkey()
-                : caller.address();
+        String source = caller.proof().equals(SIGNED) ? caller.name() : caller.address();
         if (refusals.count(source) < MOST_REFUSALS && refusalsOfAll.count("") < MOST_REFUSALS_OF_ALL) {
-            write(caller, requested, code, OptionalLong.empty());
+            auditLog.asked(caller, requested, code, OptionalLong.empty());
         }
     }
 
@@ -79,11 +102,5 @@ final class ChangeAudit {
             return "store-migrated";
         }
         return failure instanceof StoreUnusableException ? "store-unusable" : "store-unavailable";
-    }
-
-    private void write(AdmittedCaller caller, AskedChange requested, String answer, OptionalLong revision) {
-        String proof = caller.proof() == AdmittedCaller.Proof.SIGNATURE ? "signature" : "none";
-        var requester = new AskedChange.Asker(caller.endpoint().nkey(), proof, caller.address());
-        auditLog.asked(requester, requested, answer, revision);
     }
 }

@@ -70,11 +70,14 @@ public final class ControlPlane {
     private final Duration opTimeout;
     private final BusAuth mode;
     private final DenialCounter denials;
-    private final ChangeAudit audit;
     private final Consumer<Set<Endpoint>> hints;
     private final RoomHistories histories;
     private final RoomQuota roomQuota;
-    private final ChangeQuota changeQuota;
+
+    /** The audit and the quota of callers, which cover their invitations too. */
+    final ChangeAudit audit;
+
+    final ChangeQuota changeQuota;
 
     /**
      * @param denials counts callers that are not on the allowlist, or were revoked
@@ -414,7 +417,7 @@ public final class ControlPlane {
      *
      * @throws StoreUnavailableException when it is older than the operation time-out
      */
-    private void requireFresh(AdmittedCaller caller) {
+    void requireFresh(AdmittedCaller caller) {
         if (caller.admittedAt().until(ClockReading.now(nanoTime, clock)).compareTo(opTimeout) > 0) {
             throw new StoreUnavailableException(
                     "the decision took longer than " + opTimeout.toMillis()
@@ -439,7 +442,7 @@ public final class ControlPlane {
     }
 
     /** Returns a room if the caller is an owner of it. */
-    private Outcome<RoomState> findAsOwner(AdmittedCaller caller, RoomId id) {
+    Outcome<RoomState> findAsOwner(AdmittedCaller caller, RoomId id) {
         return findAsMember(caller, id)
                 .flatMap(state -> state.member(caller.endpoint()).orElseThrow().isOwner()
                         ? Outcome.done(state)

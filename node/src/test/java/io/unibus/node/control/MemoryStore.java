@@ -10,6 +10,8 @@ import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.User;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.AccessListener;
 import io.unibus.store.AccessListeners;
 import io.unibus.store.ChangeListener;
@@ -25,6 +27,7 @@ import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
 import io.unibus.store.StateDifference;
 import io.unibus.store.Store;
+import io.unibus.store.UserPromotion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -35,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryStore implements Store {
     private final TreeMap<Endpoint, User> users = new TreeMap<>();
     private final TreeMap<RoomId, RoomState> rooms = new TreeMap<>();
+    private final TreeMap<InvitationId, RegisteredInvitation> invitations = new TreeMap<>();
     private final Set<RoomId> deleted = new HashSet<>();
     private final Map<RoomId, List<RoomLink>> links = new HashMap<>();
     private final Map<KeyName, RoomKey> keys = new HashMap<>();
@@ -216,6 +221,63 @@ public final class MemoryStore implements Store {
             notifyUserListeners(user.get(), revoked);
             return Outcome.done(revoked);
         }
+    }
+
+    @Override
+    public synchronized Outcome<User> promoteUser(Endpoint endpoint, Instant at) {
+        called();
+        return UserPromotion.decide(endpoint, Optional.ofNullable(users.get(endpoint)), at)
+                .map(admin -> {
+                    notifyUserListeners(users.put(endpoint, admin), admin);
+                    return admin;
+                });
+    }
+
+    @Override
+    public synchronized Optional<RegisteredInvitation> findInvitation(InvitationId id) {
+        called();
+        return Optional.ofNullable(invitations.get(id));
+    }
+
+    @Override
+    public synchronized Optional<RegisteredInvitation> findLatestInvitation(InvitationId id) {
+        return findInvitation(id);
+    }
+
+    @Override
+    public synchronized List<RegisteredInvitation> invitations(
+            Optional<Endpoint> inviter, PageRequest<InvitationId> page) {
+        called();
+        return new PageRequest<>(page.after(), Integer.MAX_VALUE)
+                .of(invitations)
+                .filter(it -> inviter.isEmpty() || it.inviter().equals(inviter))
+                .limit(page.limit())
+                .toList();
+    }
+
+    @Override
+    public synchronized List<InvitationId> invitationsExpiredBefore(Instant time, int limit) {
+        called();
+        return invitations.values().stream()
+                .filter(it -> it.terms().expiresAt().isBefore(time))
+                .map(RegisteredInvitation::id)
+                .limit(limit)
+                .toList();
+    }
+
+    @Override
+    public synchronized Outcome<RegisteredInvitation> changeInvitation(
+            InvitationId id, Function<Optional<RegisteredInvitation>, Outcome<RegisteredInvitation>> decision) {
+        return decision.apply(findInvitation(id)).map(after -> {
+            invitations.put(id, after);
+            return after;
+        });
+    }
+
+    @Override
+    public synchronized void removeInvitation(InvitationId id) {
+        called();
+        invitations.remove(id);
     }
 
     @Override

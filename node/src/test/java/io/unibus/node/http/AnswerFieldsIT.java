@@ -11,6 +11,7 @@ import io.unibus.embeddednats.DebugMode;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
+import io.unibus.node.control.InvitationKey;
 import io.unibus.node.control.MemoryStore;
 import io.unibus.node.control.SignedRoom;
 import io.unibus.node.host.Version;
@@ -18,6 +19,7 @@ import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.node.tls.TrustedCa;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Handle;
 import io.unibus.protocol.Headers;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
@@ -26,6 +28,8 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.SealedKey;
+import io.unibus.protocol.UserRole;
+import io.unibus.protocol.invitation.InvitationTerms;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -37,6 +41,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,6 +135,7 @@ final class AnswerFieldsIT {
         Tour tour = new Tour(level);
         Endpoint guest = Peers.endpoint(30 + level.number());
         tour.rooms(guest);
+        tour.invitations();
         tour.operations();
         Set<String> expected = DESCRIPTION.answerFields(level.number());
         expected.remove("GET /status: cluster.meta_leader"); // released, and only in a cluster of several servers
@@ -232,6 +238,27 @@ final class AnswerFieldsIT {
             call(200, "POST /users/{endpoint}/revoke", "", guest);
             call(200, "GET /users/{endpoint}", "", guest);
             call(200, "GET /users", "");
+        }
+
+        void invitations() {
+            InvitationKey key = new InvitationKey();
+            Optional<RoomId> room = Optional.of(withHistory);
+            String terms = text(new InvitationTerms(
+                    key.id(),
+                    room,
+                    Optional.of(new Handle("new")),
+                    UserRole.MEMBER,
+                    1,
+                    Instant.now().plus(LIMIT))::writeFields);
+            String proof = text(key.proof(room, ADMIN)::writeFields);
+            call(201, "POST /invitations", terms);
+            call(200, "POST /invitations/{invitation}/redeem", proof, key.id());
+            call(201, "POST /invitations", terms);
+            call(200, "GET /invitations", "");
+            call(200, "GET /invitations/{invitation}", "", key.id());
+            call(200, "POST /invitations/{invitation}/revoke", "", key.id());
+            call(200, "POST /invitations/{invitation}/void", "", key.id());
+            call(409, "POST /invitations/{invitation}/redeem", proof, key.id());
         }
 
         void operations() {

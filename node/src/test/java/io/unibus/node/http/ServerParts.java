@@ -13,6 +13,8 @@ import io.unibus.node.config.TlsConfig;
 import io.unibus.node.config.UserLimits;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
+import io.unibus.node.control.InvitationControl;
+import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.node.history.TestHistories;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.auth.CallerAuthenticator;
@@ -87,6 +89,7 @@ public final class ServerParts {
         Clock clock = Clock.systemUTC();
         NodeInfo info = new NodeInfo("node-1", "1.2.3", ProcessHandle.current().pid(), clock.instant(), "sqlite");
         this.denials = new DenialCounter(clock);
+        AuditLog auditLog = AuditLog.ofNode(dataDir, "node-1", clock);
         ControlPlane control = new ControlPlane(
                 store,
                 clock,
@@ -95,7 +98,7 @@ public final class ServerParts {
                 config.opTimeout(),
                 busAuth,
                 denials,
-                AuditLog.ofNode(dataDir, "node-1", clock),
+                auditLog,
                 endpoints -> {},
                 TestHistories.of(store),
                 UserLimits.NONE);
@@ -105,6 +108,8 @@ public final class ServerParts {
         this.metrics = new HttpMetrics(info, bus, Optional.empty(), denials, readiness, store, Optional.empty());
         this.routes = new ApiRoutes(
                 control,
+                new InvitationControl(control, store, clock),
+                new InvitationRedeemer(store, clock, System::nanoTime, busAuth, auditLog, endpoints -> {}),
                 new CallerAuthenticator(control, denials, config, clock, System::nanoTime),
                 new NodeDirectory(config, () -> "nats://127.0.0.1:4222", Optional::empty, Optional.empty()),
                 new OperatorRoutes(

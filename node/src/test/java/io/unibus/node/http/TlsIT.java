@@ -43,6 +43,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -96,6 +97,11 @@ final class TlsIT {
         try (SSLSocket socket = handshake(trust, http.getPort())) {
             assertThat(socket.getSession().getProtocol()).isEqualTo("TLSv1.3");
             assertThat(socket.getSession().getPeerCertificates()[0].toString()).contains("bus.example", "localhost");
+            assertThat(Files.readString(ca()).replace("\n", ""))
+                    .as("the authority, which a joiner knows only by its digest")
+                    .contains(Base64.getEncoder()
+                            .encodeToString(
+                                    socket.getSession().getPeerCertificates()[1].getEncoded()));
         }
     }
 

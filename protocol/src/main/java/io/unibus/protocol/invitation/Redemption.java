@@ -4,6 +4,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /**
  * One use of an invitation.
@@ -11,6 +12,10 @@ import java.time.Instant;
  * @param redeemedAt when a node counted it, by that node's word
  */
 public record Redemption(Endpoint endpoint, InvitationProof proof, Instant redeemedAt) {
+    public Redemption {
+        redeemedAt = redeemedAt.truncatedTo(ChronoUnit.MILLIS);
+    }
+
     public static Redemption fromJson(JsonObject json) {
         Redemption redemption = new Redemption(
                 Endpoint.parse(json.requiredString("endpoint")),

@@ -4,6 +4,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +21,7 @@ public record RegisteredInvitation(
         Instant createdAt,
         List<Redemption> redemptions) {
     public RegisteredInvitation {
+        createdAt = createdAt.truncatedTo(ChronoUnit.MILLIS);
         redemptions = List.copyOf(redemptions);
     }
 

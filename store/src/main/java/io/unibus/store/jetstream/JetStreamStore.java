@@ -9,6 +9,8 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.User;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.AccessListener;
 import io.unibus.store.ChangeListener;
 import io.unibus.store.ChangePosition;
@@ -49,6 +51,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -77,6 +80,7 @@ public final class JetStreamStore implements Store {
     private final RoomCreation creation;
     private final RoomDeletion deletion;
     private final UserWrites userWrites;
+    private final InvitationWrites invitationWrites;
     private final Reconciler reconciler;
     private final ViewRefresher refresher;
     private final Runnable release;
@@ -111,6 +115,7 @@ public final class JetStreamStore implements Store {
         this.creation = new RoomCreation(buckets, committer, rooms, keys, links, projector, ids);
         this.deletion = new RoomDeletion(buckets, rooms, commits, background, ids);
         this.userWrites = new UserWrites(buckets, users, ids);
+        this.invitationWrites = new InvitationWrites(buckets, users.invitations());
         this.reconciler = new Reconciler(
                 buckets,
                 rooms,
@@ -241,6 +246,47 @@ public final class JetStreamStore implements Store {
     public Outcome<User> revokeUser(Endpoint endpoint, Instant at) {
         requireOpen();
         return userWrites.revoke(endpoint, at, deadline());
+    }
+
+    @Override
+    public Outcome<User> promoteUser(Endpoint endpoint, Instant at) {
+        requireOpen();
+        return userWrites.promote(endpoint, at, deadline());
+    }
+
+    @Override
+    public Optional<RegisteredInvitation> findInvitation(InvitationId id) {
+        return read(USERS, () -> users.invitations().basis(id).value());
+    }
+
+    @Override
+    public Optional<RegisteredInvitation> findLatestInvitation(InvitationId id) {
+        requireOpen();
+        return buckets.users()
+                .readLinearizable(() -> users.invitations().basis(id).value(), deadline());
+    }
+
+    @Override
+    public List<RegisteredInvitation> invitations(Optional<Endpoint> inviter, PageRequest<InvitationId> page) {
+        return read(USERS, () -> users.invitations().page(inviter, page));
+    }
+
+    @Override
+    public List<InvitationId> invitationsExpiredBefore(Instant time, int limit) {
+        return read(USERS, () -> users.invitations().expiredBefore(time, limit));
+    }
+
+    @Override
+    public Outcome<RegisteredInvitation> changeInvitation(
+            InvitationId id, Function<Optional<RegisteredInvitation>, Outcome<RegisteredInvitation>> decision) {
+        requireOpen();
+        return invitationWrites.change(id, decision, deadline());
+    }
+
+    @Override
+    public void removeInvitation(InvitationId id) {
+        requireOpen();
+        invitationWrites.remove(id, deadline());
     }
 
     @Override

@@ -37,6 +37,7 @@ final class UserView implements EntryListener {
     private final Map<Endpoint, Long> removed = new HashMap<>();
     private final UndecodableRecords undecodable = new UndecodableRecords(Bucket.USERS);
     private final HandleIndex handles = new HandleIndex();
+    private final InvitationView invitations = new InvitationView();
     private final AccessListeners listeners = new AccessListeners();
     /** Reports changes. Always lock it before this view. */
     private final ChangeReporter<Endpoint, PackedUser> reporter =
@@ -82,6 +83,11 @@ final class UserView implements EntryListener {
      */
     void addChangeListener(ChangeListener listener, OptionalLong after) {
         reporter.add(listener, after, this::records);
+    }
+
+    /** Returns the invitations, which are in the same bucket. */
+    InvitationView invitations() {
+        return invitations;
     }
 
     private Stream<PackedUser> records() {
@@ -176,6 +182,10 @@ final class UserView implements EntryListener {
         if (BucketKeys.isTakenHandle(entry.key())) {
             handles.take(entry.key(), applied);
         }
+        if (BucketKeys.isInvitation(entry.key())) {
+            invitations.apply(entry);
+            return List.of();
+        }
         if (!BucketKeys.isRecord(entry.key())) {
             return List.of();
         }
@@ -249,7 +259,7 @@ final class UserView implements EntryListener {
         reporter.clear(records(), PackedUser::endpoint);
         users.clear();
         removed.clear();
-
+        invitations.clear();
         undecodable.clear();
         applied = 0;
         activeAdmins = 0;

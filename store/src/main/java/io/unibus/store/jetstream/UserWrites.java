@@ -5,6 +5,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
+import io.unibus.store.UserPromotion;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
@@ -23,11 +24,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Adds, renames and revokes users by compare-and-set on the key of the user, and on the key of a handle that the user
+ * Adds, renames, promotes and revokes users by compare-and-set on the key of the user, and on the key of a handle that the user
  * gets. The outcome of a write that was refused or not answered is read behind a read barrier. The revocation of an
  * admin depends on the other users too, so it requires that the whole bucket is unchanged since they were read.
  * Thread-safe.
@@ -193,6 +195,21 @@ final class UserWrites {
             throw unknown; // somebody else changed the handle, before or after this write
         }
         return Optional.empty();
+    }
+
+    Outcome<User> promote(Endpoint endpoint, Instant at, Deadline deadline) {
+        Supplier<RepeatableWrites.Basis<UserRecord>> read = () -> view.find(endpoint)
+                .map(held -> new RepeatableWrites.Basis<>(Optional.of(held.value()), held.revision()))
+                .orElseGet(() -> new RepeatableWrites.Basis<>(Optional.empty(), 0));
+        Function<Optional<UserRecord>, Outcome<UserRecord>> decision =
+                found -> UserPromotion.decide(endpoint, found.map(UserRecord::user), at)
+                        .map(admin -> {
+                            UserRecord before = found.orElseThrow();
+                            return admin.equals(before.user()) ? before : before.promoted(admin, ids.next());
+                        });
+        return new RepeatableWrites(buckets)
+                .change(BucketKeys.user(endpoint), read, decision, UserRecord::toJson, deadline)
+                .map(UserRecord::user);
     }
 
     Outcome<User> revoke(Endpoint endpoint, Instant at, Deadline deadline) {

@@ -16,7 +16,7 @@ public enum Bucket implements KvBucket {
     ROOMS_BY_MEMBER("UNIBUS_rooms_by_member"),
     /** Holds the sealed keys of rooms. */
     ROOM_KEYS("UNIBUS_room_keys"),
-    /** Holds the allowlist. */
+    /** Holds the allowlist and the invitations. */
     USERS("UNIBUS_users");
 
     private final String bucketName;

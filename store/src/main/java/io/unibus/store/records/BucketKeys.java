@@ -6,11 +6,12 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.invitation.InvitationId;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Builds and parses the keys of the buckets. Keys that begin with an underscore are never records. The key of a member
+ * Builds and parses the keys of the buckets. Keys that begin with an underscore are no records, except those of invitations: release 0.1 ignores such keys, so its nodes can serve beside newer ones. The key of a member
  * or of a sealed key begins with the room id, so an id that begins with an underscore is escaped there with an equals
  * sign, which no room id has.
  */
@@ -20,6 +21,7 @@ public final class BucketKeys {
     private static final String USER = "user.";
     private static final String LINK = "link.";
     private static final String TAKEN_HANDLE = "_handle.";
+    private static final String INVITATION = "_invitation.";
     private static final char ESCAPE = '=';
 
     private BucketKeys() {}
@@ -39,7 +41,7 @@ public final class BucketKeys {
 
     /** Returns whether a key is that of a record. The other keys belong to read barriers, markers and taken handles. */
     public static boolean isRecord(String key) {
-        return !key.startsWith("_");
+        return !key.startsWith("_") || isInvitation(key);
     }
 
     public static String room(RoomId room) {
@@ -114,6 +116,18 @@ public final class BucketKeys {
 
     public static boolean isTakenHandle(String key) {
         return key.startsWith(TAKEN_HANDLE);
+    }
+
+    public static String invitation(InvitationId id) {
+        return INVITATION + id;
+    }
+
+    public static boolean isInvitation(String key) {
+        return key.startsWith(INVITATION);
+    }
+
+    public static InvitationId parseInvitation(String key) {
+        return new InvitationId(after(INVITATION, key));
     }
 
     public static String member(RoomId room, Endpoint endpoint) {

@@ -3,11 +3,13 @@ package io.unibus.store.records;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
+import io.unibus.protocol.invitation.InvitationId;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Optional;
 
 /**
  * Generates the ids of changes and the names of key sets that an import writes. They look like random ones, but are the
@@ -32,6 +34,11 @@ public record ProvenanceIds(String origin) {
         return id("room", room + " " + version);
     }
 
+    /** Returns the id of the change that imports an invitation. */
+    public String invitation(InvitationId invitation) {
+        return id("invitation", invitation.value());
+    }
+
     /** Returns the name of the key set of an epoch. */
     public String keySet(RoomId room, Epoch epoch) {
         return id("rekey", room + " " + epoch);
@@ -49,6 +56,12 @@ public record ProvenanceIds(String origin) {
      */
     public boolean made(RoomRecord record) {
         return record.lastChange().equals(room(record.roomId(), record.version()));
+    }
+
+    /** Returns whether an import from this origin wrote the record and nobody has changed it since. */
+    public boolean made(InvitationRecord record) {
+        return record.imported()
+                .equals(Optional.of(invitation(record.invitation().id())));
     }
 
     private String id(String what, String which) {

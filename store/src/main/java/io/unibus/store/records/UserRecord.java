@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * The record of a user.
  *
- * @param added the id of the change that added the user
+ * @param added the id of the change that added or promoted the user
  * @param revoked the id of the change that revoked the user
  */
 public record UserRecord(User user, String added, Optional<String> revoked) {
@@ -22,6 +22,11 @@ public record UserRecord(User user, String added, Optional<String> revoked) {
 
     public UserRecord renamed(Handle handle, Instant at) {
         return new UserRecord(MillisPrecision.truncate(user.renamed(handle, at)), added, revoked);
+    }
+
+    /** Returns the record with the user in another role. A new id tells a migration that it is no longer as imported. */
+    public UserRecord promoted(User admin, String change) {
+        return new UserRecord(admin, change, revoked);
     }
 
     public UserRecord revoked(Instant at, String change) {

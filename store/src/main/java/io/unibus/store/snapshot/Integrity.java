@@ -60,14 +60,18 @@ public final class Integrity {
     }
 
     private void requireNotDeleted(OfRoom room) {
-        while (deleted.peek()
+        while (nextDeleted()
                 .filter(record -> record.first().compareTo(room.first()) < 0)
                 .isPresent()) {
             deleted.skip();
         }
-        if (deleted.peek().filter(record -> record.first().equals(room.first())).isPresent()) {
+        if (nextDeleted().filter(record -> record.first().equals(room.first())).isPresent()) {
             throw new SnapshotException(room.name() + " is also among the deleted rooms");
         }
+    }
+
+    private Optional<SnapshotRecord> nextDeleted() {
+        return deleted.peek().filter(SnapshotRecord.OfDeletedRoom.class::isInstance);
     }
 
     /** Returns the next sealed key, or empty after the last one. */

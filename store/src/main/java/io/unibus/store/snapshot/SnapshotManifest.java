@@ -65,11 +65,16 @@ public record SnapshotManifest(Map<SnapshotSection, Part> sections) {
         return JsonWriter.object(json -> json.object(FIELD, this::writeFields));
     }
 
+    /** Writes the sections, but the invitations only if there are any: without them, line and digest are those of 0.1. */
     public void writeFields(JsonWriter json) {
-        sections.forEach((section, part) -> json.object(section.toString(), fields -> {
-            fields.field("count", part.count());
-            fields.field("sha256", part.sha256());
-        }));
+        sections.forEach((section, part) -> {
+            if (section != SnapshotSection.INVITATIONS || part.count() > 0) {
+                json.object(section.toString(), fields -> {
+                    fields.field("count", part.count());
+                    fields.field("sha256", part.sha256());
+                });
+            }
+        });
     }
 
     /** Parses the manifest of a snapshot of the given version. Sections that the version does not have are empty. */

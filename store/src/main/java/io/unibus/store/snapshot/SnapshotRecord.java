@@ -13,6 +13,7 @@ import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.User;
 import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.ChainHeadJson;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -21,9 +22,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * One line of a snapshot: a user, room, member, sealed key, link or deleted room. Records are ordered by section and
+ * One line of a snapshot: a user, room, member, sealed key, link, deleted room or invitation. Records are ordered by section and
  * then by key. The key is an endpoint for a user; a room id for a room or a deleted room; room id and endpoint for a
- * member; room id, epoch and endpoint for a sealed key; room id and number for a link. Texts compare by their ASCII
+ * member; room id, epoch and endpoint for a sealed key; room id and number for a link; its id for an invitation. Texts compare by their ASCII
  * bytes, epochs and numbers numerically.
  */
 public sealed interface SnapshotRecord {
@@ -270,6 +271,28 @@ public sealed interface SnapshotRecord {
         public void writeFields(JsonWriter json) {
             json.field("room_id", room.value());
             json.field("deleted_at", at);
+        }
+    }
+
+    record OfInvitation(RegisteredInvitation invitation) implements SnapshotRecord {
+        @Override
+        public SnapshotSection section() {
+            return SnapshotSection.INVITATIONS;
+        }
+
+        @Override
+        public String name() {
+            return "invitation " + invitation.id();
+        }
+
+        @Override
+        public String first() {
+            return invitation.id().value();
+        }
+
+        @Override
+        public void writeFields(JsonWriter json) {
+            invitation.writeFields(json);
         }
     }
 

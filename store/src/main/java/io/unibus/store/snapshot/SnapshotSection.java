@@ -3,6 +3,7 @@ package io.unibus.store.snapshot;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.User;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -13,7 +14,8 @@ public enum SnapshotSection {
     MEMBERS("members", "member", 1),
     SEALED_KEYS("sealed_keys", "sealed_key", 1),
     LINKS("links", "link", 2),
-    DELETED_ROOMS("deleted_rooms", "deleted_room", 3);
+    DELETED_ROOMS("deleted_rooms", "deleted_room", 3),
+    INVITATIONS("invitations", "invitation", 5);
 
     private final String plural;
     private final String singular;
@@ -54,6 +56,7 @@ public enum SnapshotSection {
             case SEALED_KEYS -> new SnapshotRecord.OfKey(RoomKey.fromJson(json));
             case LINKS -> SnapshotRecord.OfLink.fromJson(json);
             case DELETED_ROOMS -> SnapshotRecord.OfDeletedRoom.fromJson(json);
+            case INVITATIONS -> new SnapshotRecord.OfInvitation(RegisteredInvitation.fromJson(json));
         };
     }
 

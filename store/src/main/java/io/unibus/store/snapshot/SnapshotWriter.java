@@ -10,12 +10,15 @@ import java.io.OutputStream;
  */
 final class SnapshotWriter {
     /**
-     * The version of the file format. Readers refuse newer versions. Version 3 has no histories; version 2 also has no
+     * The version of the file format. Readers refuse newer versions. Version 4 has no invitations; version 3 also has no histories; version 2 also has no
      * deleted rooms; version 1 also has no links and no heads of chains.
      */
-    static final int VERSION = 4;
+    static final int VERSION = 5;
 
-    /** The version of a snapshot without histories, which unibus 0.1 reads too. */
+    /** The version of a snapshot with histories and without invitations. */
+    static final int VERSION_WITHOUT_INVITATIONS = 4;
+
+    /** The version of a snapshot with neither, which unibus 0.1 reads too. */
     static final int VERSION_WITHOUT_HISTORIES = 3;
 
     /** The earliest version that can still be read. */
@@ -32,14 +35,23 @@ final class SnapshotWriter {
 
     SnapshotSummary write(SnapshotSource source, HistorySource histories, ProgressListener progress)
             throws IOException {
-        boolean hasHistories = !histories.histories().isEmpty();
-        writeLine(JsonWriter.object(
-                json -> json.field(VERSION_FIELD, hasHistories ? VERSION : VERSION_WITHOUT_HISTORIES)));
+        int version = earliestVersionFor(source, histories);
+        boolean hasHistories = version > VERSION_WITHOUT_HISTORIES;
+        writeLine(JsonWriter.object(json -> json.field(VERSION_FIELD, version)));
         SnapshotSummary summary = new SnapshotSummary(
                 writeRecords(source, progress),
                 hasHistories ? new HistoryLineWriter(out).write(histories, progress) : HistoryManifest.EMPTY);
         out.flush();
         return summary;
+    }
+
+    private static int earliestVersionFor(SnapshotSource source, HistorySource histories) {
+        try (SnapshotCursor invitations = source.from(SnapshotSection.INVITATIONS)) {
+            if (invitations.next().isPresent()) {
+                return VERSION;
+            }
+        }
+        return histories.histories().isEmpty() ? VERSION_WITHOUT_HISTORIES : VERSION_WITHOUT_INVITATIONS;
     }
 
     private SnapshotManifest writeRecords(SnapshotSource source, ProgressListener progress) throws IOException {

@@ -203,13 +203,29 @@ final class SqliteSchema {
     private static final String HAS_FOLDED_HANDLES =
             "SELECT 1 FROM pragma_table_info('users') WHERE name = 'folded_handle'";
 
+    /**
+     * The invitations, each as its JSON; the other columns repeat what is searched for. The statements can run again,
+     * since a node of 0.0 that ran during the upgrade may have reset the version.
+     */
+    private static final List<String> INVITATIONS = List.of(
+            """
+            CREATE TABLE IF NOT EXISTS invitations (
+                id TEXT PRIMARY KEY CHECK (length(id) = 64),
+                inviter TEXT CHECK (length(inviter) = 56),
+                expires_at INTEGER NOT NULL,
+                record TEXT NOT NULL
+            ) STRICT""",
+            "CREATE INDEX IF NOT EXISTS invitations_by_inviter ON invitations (inviter, id)",
+            "CREATE INDEX IF NOT EXISTS invitations_by_expiry ON invitations (expires_at)");
+
     private static final List<List<String>> MIGRATIONS = List.of(
             TABLES,
             Stream.concat(CHANGES.stream(), INSERTIONS.values().stream()).toList(),
             LINKS,
             HISTORIES,
             DELETED_ROOMS,
-            FOLDED_HANDLES);
+            FOLDED_HANDLES,
+            INVITATIONS);
 
     private SqliteSchema() {}
 
@@ -272,6 +288,9 @@ final class SqliteSchema {
         }
         if (pending.contains(DELETED_ROOMS)) {
             tables.append(", deleted_rooms (room_id, deleted_at) AS (SELECT NULL, NULL WHERE false)");
+        }
+        if (pending.contains(INVITATIONS)) {
+            tables.append(", invitations (id, record) AS (SELECT NULL, NULL WHERE false)");
         }
         return "WITH rooms AS (SELECT " + roomColumns + " FROM main.rooms)" + tables + " ";
     }

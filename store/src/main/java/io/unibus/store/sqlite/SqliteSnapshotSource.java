@@ -83,7 +83,8 @@ public final class SqliteSnapshotSource implements SnapshotSource {
     private static long count(SqliteSession session, String asCurrent) throws SQLException {
         return session.number(asCurrent + "SELECT (SELECT count(*) FROM users) + (SELECT count(*) FROM rooms)"
                 + " + (SELECT count(*) FROM members) + (SELECT count(*) FROM sealed_keys)"
-                + " + (SELECT count(*) FROM links) + (SELECT count(*) FROM deleted_rooms)");
+                + " + (SELECT count(*) FROM links) + (SELECT count(*) FROM deleted_rooms)"
+                + " + (SELECT count(*) FROM invitations)");
     }
 
     /**
@@ -143,6 +144,10 @@ public final class SqliteSnapshotSource implements SnapshotSource {
                 session.cursor(asCurrent + RoomRows.ALL_KEYS, row -> new SnapshotRecord.OfKey(RoomRows.key(row)));
             case LINKS -> session.cursor(asCurrent + RoomRows.ALL_LINKS, RoomRows::link);
             case DELETED_ROOMS -> session.cursor(asCurrent + RoomRows.ALL_DELETED, RoomRows::deletedRoom);
+            case INVITATIONS ->
+                session.cursor(
+                        asCurrent + InvitationRows.ALL,
+                        row -> new SnapshotRecord.OfInvitation(InvitationRows.invitation(row)));
         };
     }
 

@@ -105,6 +105,8 @@ public final class SqliteSnapshotTarget implements SnapshotTarget, AutoCloseable
                 RoomRows.insertLink(session, link.link());
             } else if (record instanceof SnapshotRecord.OfDeletedRoom deleted) {
                 RoomRows.insertDeleted(session, deleted);
+            } else if (record instanceof SnapshotRecord.OfInvitation invitation) {
+                InvitationRows.put(session, invitation.invitation());
             }
         } catch (SQLException e) {
             throw errors.notCommitted(e);

@@ -9,6 +9,8 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.User;
 import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.AccessListener;
 import io.unibus.store.AccessListeners;
 import io.unibus.store.ChangeListener;
@@ -28,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The store of a single node, in one SQLite file. Thread-safe; whoever opened it closes it.
@@ -128,6 +131,42 @@ public final class SqliteStore implements Store {
     @Override
     public Outcome<User> revokeUser(Endpoint endpoint, Instant at) {
         return notifyIfDone(writeUser(endpoint, session -> UserRows.revoke(session, endpoint, at)), endpoint);
+    }
+
+    @Override
+    public Outcome<User> promoteUser(Endpoint endpoint, Instant at) {
+        return notifyIfDone(writeUser(endpoint, session -> UserRows.promote(session, endpoint, at)), endpoint);
+    }
+
+    @Override
+    public Optional<RegisteredInvitation> findInvitation(InvitationId id) {
+        return readers.read(session -> InvitationRows.find(session, id));
+    }
+
+    @Override
+    public Optional<RegisteredInvitation> findLatestInvitation(InvitationId id) {
+        return findInvitation(id);
+    }
+
+    @Override
+    public List<RegisteredInvitation> invitations(Optional<Endpoint> inviter, PageRequest<InvitationId> page) {
+        return readers.read(session -> InvitationRows.page(session, inviter, page));
+    }
+
+    @Override
+    public List<InvitationId> invitationsExpiredBefore(Instant time, int limit) {
+        return readers.read(session -> InvitationRows.expiredBefore(session, time, limit));
+    }
+
+    @Override
+    public Outcome<RegisteredInvitation> changeInvitation(
+            InvitationId id, Function<Optional<RegisteredInvitation>, Outcome<RegisteredInvitation>> decision) {
+        return write(session -> InvitationRows.change(session, id, decision), () -> {});
+    }
+
+    @Override
+    public void removeInvitation(InvitationId id) {
+        write(session -> InvitationRows.remove(session, id), () -> {});
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.unibus.protocol.UserStatus;
 import io.unibus.store.Outcome;
 import io.unibus.store.PageRequest;
 import io.unibus.store.Rejection;
+import io.unibus.store.UserPromotion;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -149,6 +150,17 @@ final class UserRows {
                 revoked.updatedAt().toEpochMilli(),
                 endpoint.nkey());
         return Outcome.done(find(session, endpoint).orElseThrow());
+    }
+
+    static Outcome<User> promote(SqliteSession session, Endpoint endpoint, Instant at) throws SQLException {
+        Outcome<User> outcome = UserPromotion.decide(endpoint, find(session, endpoint), at);
+        if (outcome instanceof Outcome.Done<User>) {
+            session.update(
+                    "UPDATE users SET role = 'admin', updated_at = ? WHERE endpoint = ? AND role <> 'admin'",
+                    at.toEpochMilli(),
+                    endpoint.nkey());
+        }
+        return outcome;
     }
 
     /** Returns whether an earlier version of this program, which has no folded handles, has added users. */

@@ -1,10 +1,12 @@
 package io.unibus.store.transfer;
 
 import io.unibus.protocol.User;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.kv.BucketReader;
 import io.unibus.store.kv.BucketWriter;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.records.BucketKeys;
+import io.unibus.store.records.InvitationRecord;
 import io.unibus.store.records.ProvenanceIds;
 import io.unibus.store.records.RoomRecord;
 import io.unibus.store.records.RoomTombstone;
@@ -23,7 +25,7 @@ import java.util.Optional;
 
 /**
  * Imports a snapshot into the buckets. The users and rooms in the buckets must be a subset of those in the source.
- * Writes the users first, then the rooms in chunks, then the tombstones of deleted rooms.
+ * Writes the users first, then the rooms in chunks, then the tombstones of deleted rooms and the invitations.
  *
  * <p>All imports with the same provenance use the same names for what they write, so an interrupted import is completed
  * by the next one. Use an instance once, in one thread.
@@ -96,6 +98,7 @@ public final class KvImport {
             });
             finishChunk();
             writeTombstones(deleted);
+            writeInvitations(source);
             writer.awaitAll();
             finished = true;
         } finally {
@@ -145,6 +148,28 @@ public final class KvImport {
             }
             deleted.skip();
             advance();
+        }
+    }
+
+    /** Writes the invitations, and removes those that the source has removed since an earlier run. */
+    private void writeInvitations(SnapshotSource source) {
+        try (PeekedCursor invitations = new PeekedCursor(source.from(SnapshotSection.INVITATIONS));
+                PeekedCursor old = new PeekedCursor(before.from(SnapshotSection.INVITATIONS))) {
+            MergeJoin.forEach(invitations, old, SnapshotRecord.OfInvitation.class::isInstance, (wanted, found) -> {
+                RegisteredInvitation invitation =
+                        ((SnapshotRecord.OfInvitation) wanted.or(() -> found).orElseThrow()).invitation();
+                String key = BucketKeys.invitation(invitation.id());
+                SpillSorter.Key place = SnapshotRows.invitation(invitation.id());
+                if (wanted.isEmpty()) {
+                    writer.delete(Bucket.USERS, key, place);
+                    return;
+                }
+                if (!wanted.equals(found)) {
+                    Optional<String> change = Optional.of(ids.invitation(invitation.id()));
+                    writer.put(Bucket.USERS, key, place, new InvitationRecord(invitation, change).toJson());
+                }
+                advance();
+            });
         }
     }
 

@@ -8,6 +8,7 @@ import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConfirmedFollowers;
 import io.unibus.store.kv.EntryListener;
 import io.unibus.store.records.Bucket;
+import io.unibus.store.records.InvitationRecord;
 import io.unibus.store.records.ProvenanceIds;
 import io.unibus.store.records.RoomRecord;
 import io.unibus.store.records.RoomTombstone;
@@ -42,7 +43,8 @@ public final class KvSnapshotSource implements SnapshotSource {
         this.count = rows.count(SnapshotRows.Kind.USER)
                 + countRoomsAndMembers()
                 + rows.count(SnapshotRows.Kind.SEALED_KEY)
-                + rows.count(SnapshotRows.Kind.LINK);
+                + rows.count(SnapshotRows.Kind.LINK)
+                + rows.count(SnapshotRows.Kind.INVITATION);
     }
 
     /** Returns whether a row of a room is a tombstone. */
@@ -151,6 +153,12 @@ public final class KvSnapshotSource implements SnapshotSource {
                     .filter(ids::made)
                     .isPresent();
         }
+        if (record instanceof SnapshotRecord.OfInvitation found) {
+            return rows.find(SnapshotRows.invitation(found.invitation().id()))
+                    .map(KvSnapshotSource::invitation)
+                    .filter(ids::made)
+                    .isPresent();
+        }
         return rows.find(SnapshotRows.room(new RoomId(record.first())))
                 .filter(row -> !isTombstone(row))
                 .map(KvSnapshotSource::room)
@@ -181,14 +189,25 @@ public final class KvSnapshotSource implements SnapshotSource {
         return SnapshotRows.decoded(Bucket.USERS, row, () -> UserRecord.fromJson(row.value()));
     }
 
+    private static InvitationRecord invitation(SpillSorter.Row row) {
+        return SnapshotRows.decoded(Bucket.USERS, row, () -> InvitationRecord.fromJson(row.value()));
+    }
+
     private SnapshotCursor open(SnapshotSection section) {
         return switch (section) {
-            case USERS -> new Users();
+            case USERS ->
+                new RowRecords(
+                        SnapshotRows.Kind.USER,
+                        row -> new SnapshotRecord.OfUser(user(row).user()));
             case ROOMS -> new Rooms();
             case MEMBERS -> ofRooms(Members::new);
             case SEALED_KEYS -> ofRooms(room -> new SealedKeysCursor(rows, room));
             case LINKS -> ofRooms(Links::new);
             case DELETED_ROOMS -> new DeletedRooms();
+            case INVITATIONS ->
+                new RowRecords(
+                        SnapshotRows.Kind.INVITATION,
+                        row -> new SnapshotRecord.OfInvitation(invitation(row).invitation()));
         };
     }
 
@@ -198,17 +217,24 @@ public final class KvSnapshotSource implements SnapshotSource {
         return new ChainedCursor(() -> rooms.nextRoom().map(opener), rooms::close);
     }
 
-    private final class Users implements SnapshotCursor {
-        private final SpillSorter.Cursor users = rows.all(SnapshotRows.Kind.USER);
+    /** The records of a kind of which each row is one. */
+    private final class RowRecords implements SnapshotCursor {
+        private final SpillSorter.Cursor cursor;
+        private final Function<SpillSorter.Row, SnapshotRecord> decoder;
+
+        RowRecords(SnapshotRows.Kind kind, Function<SpillSorter.Row, SnapshotRecord> decoder) {
+            this.cursor = rows.all(kind);
+            this.decoder = decoder;
+        }
 
         @Override
         public Optional<SnapshotRecord> next() {
-            return users.next().map(row -> new SnapshotRecord.OfUser(user(row).user()));
+            return cursor.next().map(decoder);
         }
 
         @Override
         public void close() {
-            users.close();
+            cursor.close();
         }
     }
 

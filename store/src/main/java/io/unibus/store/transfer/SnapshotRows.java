@@ -5,6 +5,7 @@ import io.unibus.protocol.Epoch;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.store.kv.BucketEntry;
 import io.unibus.store.kv.EntryListener;
 import io.unibus.store.records.Bucket;
@@ -51,7 +52,8 @@ final class SnapshotRows implements AutoCloseable {
         INDEX(4),
         SEALED_KEY(5),
         USER(6),
-        LINK(7);
+        LINK(7),
+        INVITATION(8);
 
         private final int number;
 
@@ -94,6 +96,10 @@ final class SnapshotRows implements AutoCloseable {
 
     static SpillSorter.Key user(Endpoint endpoint) {
         return new SpillSorter.Key(Kind.USER.number, endpoint.nkey(), 0, "", "");
+    }
+
+    static SpillSorter.Key invitation(InvitationId id) {
+        return new SpillSorter.Key(Kind.INVITATION.number, id.value(), 0, "", "");
     }
 
     EntryListener listener(Bucket bucket) {
@@ -205,7 +211,7 @@ final class SnapshotRows implements AutoCloseable {
             case MEMBER -> Bucket.MEMBERS;
             case INDEX -> Bucket.ROOMS_BY_MEMBER;
             case SEALED_KEY -> Bucket.ROOM_KEYS;
-            case USER -> Bucket.USERS;
+            case USER, INVITATION -> Bucket.USERS;
         };
     }
 
@@ -221,7 +227,10 @@ final class SnapshotRows implements AutoCloseable {
                 yield index(member.endpoint(), member.room());
             }
             case ROOM_KEYS -> keyOfRoomKeys(key);
-            case USERS -> user(BucketKeys.parseUser(key));
+            case USERS ->
+                BucketKeys.isInvitation(key)
+                        ? invitation(BucketKeys.parseInvitation(key))
+                        : user(BucketKeys.parseUser(key));
         };
     }
 

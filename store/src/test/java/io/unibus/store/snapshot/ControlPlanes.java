@@ -21,6 +21,7 @@ import io.unibus.store.Store;
 import io.unibus.store.StoreFixtures;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -71,6 +72,15 @@ public final class ControlPlanes {
     /** Applies the given number of random operations. */
     public static void fillAtRandom(Store store, Random random, int operations) {
         new RandomWorkload(store, random, ROOMS, PEERS).deletingRooms().run(operations);
+        for (int i = 0; i < operations / 10; i++) {
+            int number = 1 + random.nextInt(4);
+            if (random.nextInt(4) == 0) {
+                store.removeInvitation(StoreFixtures.invitationId(number));
+            } else {
+                StoreFixtures.add(store, StoreFixtures.registered(number, Optional.of(PEERS.get(number))));
+                StoreFixtures.redeem(store, number, PEERS.get(random.nextInt(PEERS.size())));
+            }
+        }
     }
 
     private static RoomState change(Store store, RoomChange change) {

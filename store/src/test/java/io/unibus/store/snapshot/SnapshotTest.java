@@ -82,6 +82,26 @@ final class SnapshotTest {
     }
 
     @Test
+    void invitationsAloneNeedTheFifthVersion() throws IOException {
+        fill("source.db");
+        try (SqliteStore store = SqliteStore.open(file("source.db"), PATIENT)) {
+            StoreFixtures.add(store, StoreFixtures.registered(1, Optional.empty()));
+            done(store.createRoom(StoreFixtures.openRoom(
+                    new RoomId(StoreFixtures.invitationId(1).value()), endpoint(1))));
+        }
+        export("source.db", "snapshot");
+        assertThat(Files.readAllLines(file("snapshot")))
+                .startsWith("{\"unibus_snapshot\":5}")
+                .anyMatch(line -> line.startsWith("{\"invitation\":{\"id\":\"" + StoreFixtures.invitationId(1)));
+        importInto("copy.db", "snapshot");
+        try (SqliteSnapshotSource copy = SqliteSnapshotSource.open(file("copy.db"), PATIENT)) {
+            Integrity.require(copy); // though a room has the invitation's id
+        }
+        export("copy.db", "again");
+        assertThat(file("again")).hasSameBinaryContentAs(file("snapshot"));
+    }
+
+    @Test
     void exportAfterImportGivesTheSameBytes() throws IOException {
         long seed = System.nanoTime();
         System.out.println("SnapshotTest: random control planes with seed " + seed);
@@ -230,8 +250,8 @@ final class SnapshotTest {
                 lines -> lines.set(1, lines.get(1).replaceAll("2026-11-21T", "+999999999-11-21T")),
                 "field user.created_at must be a time like");
         assertEdited(
-                lines -> lines.set(0, "{\"unibus_snapshot\":5}"),
-                "line 1: the snapshot has version 5, but this unibus can read versions 1 to 4");
+                lines -> lines.set(0, "{\"unibus_snapshot\":6}"),
+                "line 1: the snapshot has version 6, but this unibus can read versions 1 to 5");
         assertEdited(lines -> lines.set(0, "{\"unibus_snapshot\":0}"), "line 1: the snapshot has version 0");
         assertEdited(lines -> lines.set(0, "{\"what\":1}"), "line 1: the file is not a snapshot of unibus");
         assertEdited(lines -> lines.add("{}"), "line 25: there is more after the manifest");

@@ -17,6 +17,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
+import io.unibus.store.PageRequest;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
 import io.unibus.store.Rounds;
@@ -370,6 +371,8 @@ final class KvMigrationTest {
     private static void assertSameAs(Path database, Store store) {
         try (SqliteStore source = SqliteStore.open(database, PATIENT)) {
             assertThat(store.users()).isEqualTo(source.users());
+            assertThat(store.invitations(Optional.empty(), PageRequest.first(9)))
+                    .isEqualTo(source.invitations(Optional.empty(), PageRequest.first(9)));
             ROOMS.forEach(room -> assertThat(content(store, room)).isEqualTo(content(source, room)));
             PEERS.forEach(peer -> assertThat(store.roomsOf(peer)).isEqualTo(source.roomsOf(peer)));
         }

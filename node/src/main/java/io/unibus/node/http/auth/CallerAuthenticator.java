@@ -6,6 +6,7 @@ import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.DenialReason;
+import io.unibus.node.control.Joiner;
 import io.unibus.node.control.MinuteCounter;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemException;
@@ -81,6 +82,31 @@ public final class CallerAuthenticator {
             case SOFT -> identifyBySignatureOrHeader(request, signatures.orElseThrow());
             case ENFORCE -> identifyBySignature(request, signatures.orElseThrow());
         };
+    }
+
+    /**
+     * Returns the caller like {@link #identify}, but whether or not it is on the allowlist. The nonce is not
+     * remembered, since strangers could fill the memory: use this only for requests that are harmless to repeat.
+     */
+    public Joiner identifyJoiner(RouteRequest request) {
+        boolean named = request.headerCount(Headers.ENDPOINT) > 0;
+        try {
+            if (signatures.isPresent()) {
+                SignatureVerifier.Claim claim = signatures.get().read(request);
+                limitFailures(request, claim, () -> signatures.get().verify(request, claim));
+                return new Joiner(claim.endpoint(), AdmittedCaller.Proof.SIGNATURE, request.source());
+            }
+        } catch (InvalidSignatureException e) {
+            count(Optional.empty(), e.reason());
+            if (mode == BusAuth.ENFORCE) {
+                throw new ProblemException(e.problem());
+            }
+        } catch (ProblemException e) { // the signature cannot be checked now
+            if (mode == BusAuth.ENFORCE || !named) {
+                throw e;
+            }
+        }
+        return new Joiner(endpointInHeader(request), AdmittedCaller.Proof.NONE, request.source());
     }
 
     /**

@@ -5,7 +5,7 @@ import io.unibus.node.control.AdmittedCaller;
 /**
  * A route of the HTTP interface.
  *
- * @param template a path with {@code {room}}, {@code {endpoint}} and {@code {node}}
+ * @param template a path with {@code {room}}, {@code {endpoint}}, {@code {invitation}} and {@code {node}}
  * @param access who may call the route; the control plane decides what a user may see
  */
 public record Route(String method, String template, Access access, Execution execution, Handler handler) {
@@ -29,6 +29,8 @@ public record Route(String method, String template, Access access, Execution exe
     public enum Access {
         ANYONE,
         USER,
+        /** Whoever proves to be an endpoint, on the allowlist or not. */
+        JOINER,
         LOOPBACK_OR_ADMIN
     }
 

@@ -10,6 +10,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RemoveMemberRequest;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.SignedRequest;
+import io.unibus.protocol.invitation.InvitationId;
 import java.net.InetSocketAddress;
 import java.util.Deque;
 import java.util.List;
@@ -37,6 +38,10 @@ public final class RouteRequest {
 
     public Endpoint endpoint() {
         return Endpoint.parse(pathParameter("endpoint"));
+    }
+
+    public InvitationId invitation() {
+        return new InvitationId(pathParameter("invitation"));
     }
 
     /** Returns the name of a node, which need not be a valid one. */

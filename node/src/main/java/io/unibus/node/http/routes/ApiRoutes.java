@@ -3,6 +3,9 @@ package io.unibus.node.http.routes;
 import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
+import io.unibus.node.control.InvitationControl;
+import io.unibus.node.control.InvitationRedeemer;
+import io.unibus.node.control.Joiner;
 import io.unibus.node.http.auth.CallerAuthenticator;
 import io.unibus.node.http.bus.BusUpgrade;
 import io.unibus.node.http.exchange.HttpAnswer;
@@ -25,6 +28,12 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.RoomLinks;
 import io.unibus.protocol.User;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.InvitationProof;
+import io.unibus.protocol.invitation.InvitationStatus;
+import io.unibus.protocol.invitation.InvitationTerms;
+import io.unibus.protocol.invitation.RedeemAnswer;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.Outcome;
 import io.unibus.store.RoomState;
 import java.util.List;
@@ -52,7 +61,12 @@ public final class ApiRoutes {
     /** The path at which a request for WebSocket reaches the bus instead of its route's handler. */
     public static final String BUS = "/bus";
 
+    /** Limits a page to what one answer holds: an invitation with all its uses has 21 KB. */
+    private static final int MOST_INVITATIONS = 200;
+
     private final ControlPlane control;
+    private final InvitationControl invitations;
+    private final InvitationRedeemer redeemer;
     private final HistoryRoute histories;
     private final ListAnswers lists = new ListAnswers();
     private final CallerAuthenticator callers;
@@ -61,9 +75,16 @@ public final class ApiRoutes {
 
     @Inject
     public ApiRoutes(
-            ControlPlane control, CallerAuthenticator callers, NodeDirectory nodes, OperatorRoutes operations) {
+            ControlPlane control,
+            InvitationControl invitations,
+            InvitationRedeemer redeemer,
+            CallerAuthenticator callers,
+            NodeDirectory nodes,
+            OperatorRoutes operations) {
         this.nodes = nodes;
         this.control = control;
+        this.invitations = invitations;
+        this.redeemer = redeemer;
         this.histories = new HistoryRoute(control);
         this.callers = callers;
         this.operations = operations;
@@ -156,10 +177,28 @@ public final class ApiRoutes {
                         (caller, request) ->
                                 answerWith(200, control.revokeUser(caller, request.endpoint()), User::writeFields)),
                 new Route("GET", BUS, Route.Access.ANYONE, Route.Execution.IO, request -> BusUpgrade.required()),
+                user("GET", "/invitations", this::invitations),
+                user(
+                        "POST",
+                        "/invitations",
+                        (caller, request) -> created(
+                                invitations.register(caller, InvitationTerms.fromJson(request.json())),
+                                RegisteredInvitation::writeFields,
+                                added -> "/invitations/" + added.id())),
+                user(
+                        "GET",
+                        "/invitations/{invitation}",
+                        (caller, request) -> answerWith(
+                                200,
+                                invitations.find(caller, request.invitation()),
+                                RegisteredInvitation::writeFields)),
+                user("POST", "/invitations/{invitation}/revoke", endInvitation(InvitationStatus.REVOKED)),
+                user("POST", "/invitations/{invitation}/void", endInvitation(InvitationStatus.VOID)),
+                new Route("POST", "/invitations/{invitation}/redeem", Route.Access.JOINER, this::redeem),
                 new Route("GET", "/livez", Route.Access.ANYONE, Route.Execution.IO, operations::livez),
                 new Route("GET", "/readyz", Route.Access.ANYONE, operations::readyz),
                 new Route("GET", "/openapi.yaml", Route.Access.ANYONE, operations::openApi),
-                loopbackOrAdmin("/status", operations::status),
+                loopbackOrAdmin("/status", request -> operations.status(nodes.nodes())),
                 new Route("GET", "/metrics", Route.Access.LOOPBACK_OR_ADMIN, request -> {
                     if (!operations.showsMetricsToken(request)) {
                         requireLoopbackOrAdminWithoutToken(request);
@@ -218,6 +257,32 @@ public final class ApiRoutes {
                         User::writeFields,
                         ListAnswers.MOST_ENTRIES,
                         page -> control.users(caller, page)));
+    }
+
+    private HttpAnswer invitations(AdmittedCaller caller, RouteRequest request) {
+        return list(
+                request,
+                new ListSource<InvitationId, RegisteredInvitation>(
+                        "/invitations",
+                        InvitationId::new,
+                        RegisteredInvitation::id,
+                        RegisteredInvitation::writeFields,
+                        MOST_INVITATIONS,
+                        MOST_INVITATIONS,
+                        page -> invitations.list(caller, page)));
+    }
+
+    private Route.UserHandler endInvitation(InvitationStatus status) {
+        return (caller, request) -> answerWith(
+                200, invitations.end(caller, request.invitation(), status), RegisteredInvitation::writeFields);
+    }
+
+    private HttpAnswer redeem(RouteRequest request) {
+        Joiner joiner = callers.identifyJoiner(request);
+        return answerWith(
+                200,
+                redeemer.redeem(joiner, request.invitation(), InvitationProof.fromJson(request.json())),
+                RedeemAnswer::writeFields);
     }
 
     private HttpAnswer list(RouteRequest request, ListSource<?, ?> list) {

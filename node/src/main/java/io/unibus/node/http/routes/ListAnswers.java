@@ -63,7 +63,7 @@ final class ListAnswers {
         Optional<K> after = request.query("cursor").map(cursor -> parse(cursor, list));
         return after.isEmpty() && request.query("limit").isEmpty()
                 ? whole(list, request.level())
-                : page(list, after, request.limit(MOST_ENTRIES));
+                : page(list, after, Math.min(request.limit(MOST_ENTRIES), list.mostOnPage()));
     }
 
     private static <K extends Comparable<K>> K parse(String cursor, ListSource<K, ?> list) {

@@ -16,6 +16,7 @@ import java.util.function.Function;
  * @param parseKey parses the text of a key
  * @param key returns the key of an entry
  * @param batch the number of entries that are read in one step when the whole list is requested
+ * @param mostOnPage the number of entries at which a page ends, whatever limit was requested
  * @param read reads entries, if the caller may see them
  */
 record ListSource<K extends Comparable<K>, T>(
@@ -24,4 +25,16 @@ record ListSource<K extends Comparable<K>, T>(
         Function<T, K> key,
         BiConsumer<T, JsonWriter> fields,
         int batch,
-        Function<PageRequest<K>, Outcome<List<T>>> read) {}
+        int mostOnPage,
+        Function<PageRequest<K>, Outcome<List<T>>> read) {
+    /** Creates a list whose entries are so small that every page fits into an answer. */
+    ListSource(
+            String path,
+            Function<String, K> parseKey,
+            Function<T, K> key,
+            BiConsumer<T, JsonWriter> fields,
+            int batch,
+            Function<PageRequest<K>, Outcome<List<T>>> read) {
+        this(path, parseKey, key, fields, batch, ListAnswers.MOST_ENTRIES, read);
+    }
+}

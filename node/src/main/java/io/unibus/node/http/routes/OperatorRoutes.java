@@ -15,6 +15,7 @@ import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.ApiLevel;
+import io.unibus.protocol.BusNodes;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
@@ -91,7 +92,7 @@ public final class OperatorRoutes {
         });
     }
 
-    HttpAnswer status(RouteRequest request) {
+    HttpAnswer status(BusNodes nodes) {
         ReadinessCheck.Report report = readiness.report();
         Optional<RecordCounts> counts = counts();
         return HttpAnswer.json(200, json -> {
@@ -115,6 +116,13 @@ public final class OperatorRoutes {
             });
             json.object("nats", this::writeBus);
             cluster.ifPresent(keeper -> json.object("cluster", fields -> writeCluster(keeper, fields)));
+            json.since(
+                    ApiLevel.V2,
+                    later -> later.strings(
+                            "urls",
+                            nodes.nodes().stream()
+                                    .map(node -> node.http().toString())
+                                    .toList()));
             json.field("bus_auth", config.busAuth().toString());
             tls.report().ifPresent(shown -> json.object("tls", fields -> writeTls(shown, fields)));
             json.since(

@@ -10,6 +10,7 @@ import io.unibus.node.config.UserLimits;
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
+import io.unibus.node.control.InvitationKey;
 import io.unibus.node.control.MemoryStore;
 import io.unibus.node.history.TestHistories;
 import io.unibus.node.http.HttpServer;
@@ -25,7 +26,9 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
+import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.store.Outcome;
+import io.unibus.store.invitation.InvitationRegistry;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -246,6 +250,13 @@ final class EnforcedRoutesIT {
         Endpoint guest = Identity.generate(new SecureRandom()).endpoint();
         Identity user = Identity.generate(new SecureRandom());
         add(user, "u" + number);
+        InvitationKey key = new InvitationKey();
+        Optional<RoomId> invitedTo = Optional.of(new RoomId(room));
+        Instant expiry = Instant.now().plusSeconds(600);
+        new InvitationRegistry(store, Clock.systemUTC())
+                .register(
+                        new InvitationTerms(key.id(), invitedTo, Optional.empty(), UserRole.MEMBER, 1, expiry),
+                        Optional.of(owner.endpoint()));
         String endpoint = switch (route.template()) {
             case "/rooms/{room}/members/{endpoint}" -> member.endpoint().nkey();
             case "/users/{endpoint}", "/users/{endpoint}/rename", "/users/{endpoint}/revoke" ->
@@ -258,6 +269,11 @@ final class EnforcedRoutesIT {
             case "POST /rooms/{room}/rekey" -> "{\"epoch\":2,\"keys\":{}}";
             case "POST /users/{endpoint}/rename" -> "{\"handle\":\"n" + number + "\"}";
             case "POST /users" -> "{\"endpoint\":\"" + guest + "\",\"handle\":\"g" + number + "\"}";
+            case "POST /invitations" ->
+                "{\"id\":\"" + new InvitationKey().id() + "\",\"room_id\":\"" + room + "\",\"expires_at\":\"" + expiry
+                        + "\"}";
+            case "POST /invitations/{invitation}/redeem" ->
+                "{\"signature\":\"" + key.proof(invitedTo, owner.endpoint()).signature() + "\"}";
             default -> "";
         };
         SentRequest request = SentRequest.to(
@@ -266,6 +282,7 @@ final class EnforcedRoutesIT {
                 route.template()
                         .replace("{room}", room)
                         .replace("{endpoint}", endpoint)
+                        .replace("{invitation}", key.id().value())
                         .replace("{node}", "n3"),
                 body);
         request.host = NAME;
