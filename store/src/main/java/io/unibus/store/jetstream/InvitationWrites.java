@@ -15,10 +15,12 @@ import java.util.function.Function;
 /** Writes and removes invitations in the bucket of the users. Thread-safe. */
 final class InvitationWrites {
     private final BucketClient buckets;
+    private final RepeatableWrites repeatable;
     private final InvitationView view;
 
     InvitationWrites(BucketClient buckets, InvitationView view) {
         this.buckets = buckets;
+        this.repeatable = new RepeatableWrites(buckets);
         this.view = view;
     }
 
@@ -26,13 +28,12 @@ final class InvitationWrites {
             InvitationId id,
             Function<Optional<RegisteredInvitation>, Outcome<RegisteredInvitation>> decision,
             Deadline deadline) {
-        return new RepeatableWrites(buckets)
-                .change(
-                        BucketKeys.invitation(id),
-                        () -> view.basis(id),
-                        decision,
-                        invitation -> new InvitationRecord(invitation, Optional.empty()).toJson(),
-                        deadline);
+        return repeatable.change(
+                BucketKeys.invitation(id),
+                () -> view.basis(id),
+                decision,
+                invitation -> new InvitationRecord(invitation, Optional.empty()).toJson(),
+                deadline);
     }
 
     void remove(InvitationId id, Deadline deadline) {

@@ -36,11 +36,13 @@ import java.util.function.Supplier;
  */
 final class UserWrites {
     private final BucketClient buckets;
+    private final RepeatableWrites repeatable;
     private final UserView view;
     private final ChangeIds ids;
 
     UserWrites(BucketClient buckets, UserView view, ChangeIds ids) {
         this.buckets = buckets;
+        this.repeatable = new RepeatableWrites(buckets);
         this.view = view;
         this.ids = ids;
     }
@@ -207,7 +209,7 @@ final class UserWrites {
                             UserRecord before = found.orElseThrow();
                             return admin.equals(before.user()) ? before : before.promoted(admin, ids.next());
                         });
-        return new RepeatableWrites(buckets)
+        return repeatable
                 .change(BucketKeys.user(endpoint), read, decision, UserRecord::toJson, deadline)
                 .map(UserRecord::user);
     }

@@ -505,7 +505,10 @@ final class SnapshotTest {
     }
 
     private long records(String snapshot) throws IOException {
-        return Files.readAllLines(file(snapshot)).size() - 2L;
+        return Files.readAllLines(file(snapshot)).stream()
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("{\"manifest\""))
+                .count();
     }
 
     private Path file(String name) {
