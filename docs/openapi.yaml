@@ -670,7 +670,7 @@ paths:
       tags: [users]
       summary: Put an endpoint on the allowlist
       description: |
-        For admins. Create the first admin on the host of the node, with `unibus user add ENDPOINT --handle NAME --admin`.
+        For admins. Create the first admin on the host of the node, with `unibus invite --name NAME --admin`.
       requestBody:
         required: true
         content:

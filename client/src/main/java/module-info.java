@@ -9,7 +9,9 @@ module io.unibus.client {
 
     exports io.unibus.client;
     exports io.unibus.client.call;
+    exports io.unibus.client.invitation;
     exports io.unibus.client.job;
+    exports io.unibus.client.join;
 
     // It creates the class of a connection by its name.
     opens io.unibus.client.internal.bus to

@@ -5,6 +5,7 @@ import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.client.internal.http.RequestSigner;
+import io.unibus.client.internal.token.InviterAddress;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.BusNodes;
@@ -70,9 +71,15 @@ public final class ControlPlaneClient {
 
     private final ClusterHttp http;
     private final Endpoint caller;
+    private final InviterAddress address;
 
     ControlPlaneClient(ClusterHttp http, Endpoint caller) {
+        this(http, caller, new InviterAddress(List.of(http.preferred()), Optional.empty(), List.of()));
+    }
+
+    private ControlPlaneClient(ClusterHttp http, Endpoint caller, InviterAddress address) {
         this.http = http;
+        this.address = address;
         this.caller = caller;
     }
 
@@ -101,9 +108,7 @@ public final class ControlPlaneClient {
         if (urls.isEmpty()) {
             throw new MalformedException("url", "the URL of a node is missing");
         }
-        ControlPlaneClient client = of(urls.get(0), caller, tls);
-        client.addAlternatives(urls);
-        return client;
+        return of(new InviterAddress(urls, tls, List.of()), caller, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
     }
 
     /**
@@ -116,10 +121,23 @@ public final class ControlPlaneClient {
 
     static ControlPlaneClient of(
             URI url, Identity caller, Optional<SSLContext> tls, Duration connectTimeout, Duration requestTimeout) {
+        return of(new InviterAddress(List.of(url), tls, List.of()), caller, connectTimeout, requestTimeout);
+    }
+
+    static ControlPlaneClient of(
+            InviterAddress address, Identity caller, Duration connectTimeout, Duration requestTimeout) {
         Optional<RequestSigner> signer = Optional.of(new RequestSigner(caller));
-        ClusterHttp http =
-                new ClusterHttp(url, node -> new NodeHttp(node, signer, tls, connectTimeout, requestTimeout));
-        return new ControlPlaneClient(http, caller.endpoint());
+        ClusterHttp http = new ClusterHttp(
+                address.urls().get(0),
+                node -> new NodeHttp(node, signer, address.trust(), connectTimeout, requestTimeout));
+        ControlPlaneClient client = new ControlPlaneClient(http, caller.endpoint(), address);
+        client.addAlternatives(address.urls().subList(1, address.urls().size()));
+        return client;
+    }
+
+    /** Returns the URLs and the trust that this client was given. */
+    InviterAddress address() {
+        return address;
     }
 
     /** Adds nodes of the same cluster, which are tried when the first one does not answer or cannot decide. */

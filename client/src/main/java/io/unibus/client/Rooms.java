@@ -1,10 +1,19 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.chain.AwaitedChains;
 import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomFinder;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
+import io.unibus.client.internal.invitation.InvitationDesk;
+import io.unibus.client.internal.invitation.InvitationParts;
+import io.unibus.client.internal.invitation.InvitationRoutes;
+import io.unibus.client.internal.invitation.RoomEntrance;
 import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.MemoryPins;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.client.internal.state.TransientRoomMemory;
+import io.unibus.client.invitation.InvitationStrings;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
@@ -18,12 +27,21 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.invitation.InvitationId;
+import io.unibus.protocol.invitation.InvitationProof;
+import io.unibus.protocol.invitation.InvitationStatus;
+import io.unibus.protocol.invitation.InvitationTerms;
+import io.unibus.protocol.invitation.RedeemAnswer;
+import io.unibus.protocol.invitation.RegisteredInvitation;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The operations of an endpoint on rooms, including the keys of encrypted ones. Thread-safe.
@@ -44,6 +62,7 @@ public final class Rooms {
     private final SecureRandom random;
     private final RoomChains chains;
     private final SignedChanges changes;
+    private final InvitationStrings strings;
 
     /**
      * Creates an instance that remembers chains in memory only, so that each room is trusted on first use.
@@ -62,10 +81,14 @@ public final class Rooms {
      * @throws IllegalArgumentException when it is another
      */
     public Rooms(ControlPlaneClient client, Identity identity, StateDirectory state) {
-        this(client, identity, state.pins());
+        this(client, identity, state.state());
     }
 
     Rooms(ControlPlaneClient client, Identity identity, ChainPins pins) {
+        this(client, identity, new ClientState(pins, new TransientRoomMemory(), () -> {}));
+    }
+
+    Rooms(ControlPlaneClient client, Identity identity, ClientState state) {
         if (!client.caller().equals(identity.endpoint())) {
             throw new IllegalArgumentException(
                     "the client calls as " + client.caller() + ", not as " + identity.endpoint());
@@ -73,8 +96,22 @@ public final class Rooms {
         this.client = client;
         this.identity = identity;
         this.random = new SecureRandom();
-        this.chains = new RoomChains(client.routes(), pins);
+        this.chains = new RoomChains(client.routes(), state.pins(), new AwaitedChains(state.awaited()));
         this.changes = new SignedChanges(client, identity, random, chains);
+        this.strings = new InvitationDesk(new InvitationParts(
+                identity.endpoint(),
+                client.address(),
+                new Routes(client),
+                client.routes(),
+                chains,
+                new Entrance(),
+                state,
+                InstantSource.system()));
+    }
+
+    /** Returns the operations on invitation strings. Without a state directory, only this instance can admit by its strings. */
+    public InvitationStrings invitationStrings() {
+        return strings;
     }
 
     /**
@@ -253,7 +290,7 @@ public final class Rooms {
     /** Returns whether a room is encrypted. One with a known chain is, whatever the node says. */
     private boolean isEncrypted(RoomId room) {
         return ChainRoomId.hasForm(room)
-                || chains.known(room).isPresent()
+                || chains.isKnownOrAwaited(room)
                 || client.room(room).policy().encrypted();
     }
 
@@ -272,5 +309,54 @@ public final class Rooms {
         return left
                 ? NotFoundAsEmpty.of(() -> client.room(room)).isEmpty()
                 : client.member(room, endpoint).isEmpty();
+    }
+
+    private final class Entrance implements RoomEntrance {
+        @Override
+        public boolean isEncrypted(RoomId room) {
+            return Rooms.this.isEncrypted(room);
+        }
+
+        @Override
+        public void rekeyIfDue(RoomId room) {
+            changes.rekeyIfDue(room);
+        }
+
+        @Override
+        public void addSigned(RoomId room, Endpoint endpoint, MemberName name, Consumer<PinnedChain> guard) {
+            Member unused = changes.invite(room, endpoint, MemberRole.MEMBER, Optional.of(name), guard);
+        }
+
+        @Override
+        public void addPlain(RoomId room, Endpoint endpoint) {
+            Member unused = add(room, endpoint, MemberRole.MEMBER);
+        }
+    }
+
+    private record Routes(ControlPlaneClient client) implements InvitationRoutes {
+        @Override
+        public RegisteredInvitation register(InvitationTerms terms) {
+            return client.registerInvitation(terms);
+        }
+
+        @Override
+        public List<RegisteredInvitation> list() {
+            return client.invitations();
+        }
+
+        @Override
+        public RegisteredInvitation find(InvitationId id) {
+            return client.invitation(id);
+        }
+
+        @Override
+        public RegisteredInvitation end(InvitationId id, InvitationStatus status) {
+            return status == InvitationStatus.VOID ? client.voidInvitation(id) : client.revokeInvitation(id);
+        }
+
+        @Override
+        public RedeemAnswer redeem(InvitationId id, InvitationProof proof) {
+            return client.redeemInvitation(id, proof);
+        }
     }
 }

@@ -43,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -104,6 +105,12 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     }
 
     Member invite(RoomId room, Endpoint endpoint, MemberRole role, Optional<MemberName> name) {
+        return invite(room, endpoint, role, name, chain -> {});
+    }
+
+    /** @param guard sees the verified chain before each attempt, and throws to prevent it */
+    Member invite(
+            RoomId room, Endpoint endpoint, MemberRole role, Optional<MemberName> name, Consumer<PinnedChain> guard) {
         Change change = new Change();
         return new OutcomeResolver<>(
                         RACES,
@@ -114,6 +121,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
                             if (state.member(endpoint).isEmpty()) {
                                 keys = sealed(secret(chain, state.epoch()), room, state.epoch(), Set.of(endpoint));
                             }
+                            guard.accept(chain); // after the last request, whose answer a node can delay
                             LinkDraft draft = LinkDraft.follow(state, self).keys(keys);
                             name.ifPresentOrElse(
                                     text -> draft.add(endpoint, role, text), () -> draft.add(endpoint, role));

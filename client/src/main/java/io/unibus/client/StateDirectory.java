@@ -1,7 +1,9 @@
 package io.unibus.client;
 
 import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.client.internal.state.FileFolder;
 import io.unibus.client.internal.state.FilePins;
 import io.unibus.client.internal.state.FileRoomMemory;
 import io.unibus.client.internal.state.RoomMemory;
@@ -28,14 +30,10 @@ public final class StateDirectory implements AutoCloseable {
     private static final String SUFFIX = ".state";
     private static final Set<PosixFilePermission> OWNERS = PosixFilePermissions.fromString("rwx------");
 
-    private final StateLocks locks;
-    private final ChainPins pins;
-    private final RoomMemory memory;
+    private final ClientState state;
 
-    private StateDirectory(StateLocks locks, ChainPins pins, RoomMemory memory) {
-        this.locks = locks;
-        this.pins = pins;
-        this.memory = memory;
+    private StateDirectory(ClientState state) {
+        this.state = state;
     }
 
     /** Returns the path of the directory beside a seed file: that file's name with {@code .state} appended. */
@@ -69,19 +67,27 @@ public final class StateDirectory implements AutoCloseable {
                 locks.close();
                 throw e;
             }
-            return new StateDirectory(
-                    locks, new FilePins(roomsPath, locks), new FileRoomMemory(path, roomsPath, locks));
+            return new StateDirectory(new ClientState(
+                    new FilePins(roomsPath, locks),
+                    new FileRoomMemory(path, roomsPath, locks),
+                    new FileFolder(path.resolve(FileFolder.ISSUED), locks),
+                    new FileFolder(path.resolve(FileFolder.AWAITED), locks),
+                    locks::close));
         } catch (IOException e) {
             throw new StateDirectoryException("cannot use the state directory " + directory + ": " + e, e);
         }
     }
 
+    ClientState state() {
+        return state;
+    }
+
     ChainPins pins() {
-        return pins;
+        return state.pins();
     }
 
     RoomMemory memory() {
-        return memory;
+        return state.memory();
     }
 
     private static void createIfMissing(Path directory) throws IOException {
@@ -122,6 +128,6 @@ public final class StateDirectory implements AutoCloseable {
     /** Ends the use of the directory, and releases the names of saved positions for other processes. */
     @Override
     public void close() {
-        locks.close();
+        state.release().run();
     }
 }

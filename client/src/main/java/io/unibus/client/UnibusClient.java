@@ -4,6 +4,7 @@ import io.unibus.client.internal.room.ClientEngine;
 import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.client.internal.room.RoomDirectory;
 import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.invitation.InvitationStrings;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
@@ -149,6 +150,11 @@ public final class UnibusClient implements AutoCloseable {
      */
     public void onRoom(Consumer<BusRoom> handler) {
         directory.onRoom(room -> handler.accept(new BusRoom(room, rooms)));
+    }
+
+    /** Returns the operations on invitation strings. While this client is connected, it admits those who use its strings. */
+    public InvitationStrings invitationStrings() {
+        return rooms.invitationStrings();
     }
 
     /** Leaves a room, or declines an invitation to it; see {@link Rooms#remove}. */

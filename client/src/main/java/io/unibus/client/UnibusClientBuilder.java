@@ -15,16 +15,19 @@ import io.unibus.client.internal.runtime.ThreadRuntime;
 import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.MemoryPins;
 import io.unibus.client.internal.state.TransientRoomMemory;
+import io.unibus.client.internal.token.InviterAddress;
 import io.unibus.protocol.BusSubjects;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +49,7 @@ public final class UnibusClientBuilder {
     private boolean rekeys = true;
     private Optional<SSLContext> tls = Optional.empty();
     private Set<BusTransport> transports = EnumSet.allOf(BusTransport.class);
+    private List<X509Certificate> authorities = List.of();
     private Optional<Executor> threads = Optional.empty();
     private ClientListener listener = ClientListener.LOGGING;
     private long outboxBytes = DEFAULT_OUTBOX_BYTES;
@@ -63,6 +67,7 @@ public final class UnibusClientBuilder {
         this.others = profile.urls();
         this.identity = profile.identity();
         this.tls = profile.trust();
+        this.authorities = profile.authorities();
     }
 
     /**
@@ -112,6 +117,7 @@ public final class UnibusClientBuilder {
      */
     public UnibusClientBuilder trust(SSLContext context) {
         tls = Optional.of(context);
+        authorities = List.of();
         return this;
     }
 
@@ -121,7 +127,9 @@ public final class UnibusClientBuilder {
      * @throws io.unibus.protocol.MalformedException when the file cannot be read or holds no certificate
      */
     public UnibusClientBuilder trust(Path authorities) {
-        return trust(AuthorityFile.trust(authorities));
+        this.authorities = AuthorityFile.certificates(authorities);
+        tls = Optional.of(AuthorityFile.trust(this.authorities));
+        return this;
     }
 
     /**
@@ -202,8 +210,9 @@ public final class UnibusClientBuilder {
         if (directory == null && !stateless) {
             throw new IllegalStateException("a state directory is missing: set one, or choose a stateless client");
         }
-        ControlPlaneClient control = ControlPlaneClient.of(url, known, tls, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
-        control.addAlternatives(others);
+        List<URI> urls = Stream.concat(Stream.of(url), others.stream()).toList();
+        ControlPlaneClient control = ControlPlaneClient.of(
+                new InviterAddress(urls, tls, authorities), known, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
         BusLink.Connector bus = NatsLink.connector(
                 new BusLogin(known, UnibusClientBuilder::warnOfForeignNonce),
                 BusSubjects.inbox(known.endpoint()),
@@ -217,8 +226,7 @@ public final class UnibusClientBuilder {
             ClientLog.info("nothing is stored: each room is trusted on first use");
             return new ClientState(new MemoryPins(), new TransientRoomMemory(), () -> {});
         }
-        StateDirectory state = StateDirectory.open(directory, STATE_PATIENCE);
-        return new ClientState(state.pins(), state.memory(), state::close);
+        return StateDirectory.open(directory, STATE_PATIENCE).state();
     }
 
     private static void warnOfForeignNonce() {
@@ -239,12 +247,13 @@ public final class UnibusClientBuilder {
             BusLink.Connector bus,
             ClientState state,
             ClientRuntime runtime) {
-        Rooms rooms = new Rooms(control, known, state.pins());
+        Rooms rooms = new Rooms(control, known, state);
         ClientEngine engine = new ClientEngine(new ClientEngine.Setup(
                 new EncryptedRoomCodec.FrameSigner(known.endpoint(), known::sign, random),
                 rooms.changes(),
                 rekeys ? Optional.of(rooms.changes()) : Optional.empty(),
                 rooms.chains(),
+                rooms.invitationStrings()::admit,
                 control.routes(),
                 bus,
                 runtime,

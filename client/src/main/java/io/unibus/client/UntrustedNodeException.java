@@ -16,6 +16,17 @@ public final class UntrustedNodeException extends ClientException {
         super(message, cause);
     }
 
+    private UntrustedNodeException(String message) {
+        super(message);
+    }
+
+    /** Returns the exception for a server that does not send the certificate that an invitation string pins. */
+    public static UntrustedNodeException ofOtherAuthority(URI url) {
+        return new UntrustedNodeException(
+                url + " is not trusted, since its certificate is not of the authority that the"
+                        + " invitation names. The invitation was not used: ask for a new one, behind a proxy with --public-ca");
+    }
+
     /** Returns the exception for a failed handshake; empty for a connection that broke after it. */
     public static Optional<UntrustedNodeException> of(URI url, SSLException failure) {
         String reason = String.valueOf(rootOf(failure).getMessage());

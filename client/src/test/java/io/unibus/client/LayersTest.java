@@ -28,6 +28,8 @@ final class LayersTest {
             "profile",
             "bus",
             "chain",
+            "token",
+            "invitation",
             "codec",
             "send",
             "receive",

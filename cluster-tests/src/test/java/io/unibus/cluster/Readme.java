@@ -6,20 +6,20 @@ import java.nio.file.Files;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The commands that the README tells its readers to type. */
+/** The commands that the README and the manual tell their readers to type. */
 final class Readme {
     private static final Pattern TOUR = Pattern.compile("<!-- tour: begin -->(.*?)<!-- tour: end -->", Pattern.DOTALL);
     private static final Pattern BLOCK = Pattern.compile("^```sh\\n(.*?)^```$", Pattern.DOTALL | Pattern.MULTILINE);
 
     private Readme() {}
 
-    /** Returns all {@code sh} blocks of the tour, in their order. */
-    static String tour() {
+    /** Returns all {@code sh} blocks of the tour in a page, in their order. */
+    static String tour(String page) {
         try {
-            String text = Files.readString(Unibus.root().resolve("README.md"));
+            String text = Files.readString(Unibus.root().resolve(page));
             Matcher tour = TOUR.matcher(text);
             if (!tour.find()) {
-                throw new AssertionError("the README has no tour between its markers");
+                throw new AssertionError(page + " has no tour between its markers");
             }
             StringBuilder script = new StringBuilder();
             Matcher blocks = BLOCK.matcher(tour.group(1));

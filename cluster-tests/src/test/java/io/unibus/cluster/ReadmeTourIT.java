@@ -11,10 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The README's tour does what the README says, typed line by line into one shell. */
+/** The tours of the README and of the manual do what they say, typed line by line into one shell. */
 final class ReadmeTourIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int HTTP_PORT = 8420;
@@ -26,24 +27,21 @@ final class ReadmeTourIT {
     @Test
     void everyCommandOfTheTourWorks() throws IOException {
         Path directory = Files.createDirectory(scenario.directory("reader"));
-        Files.createSymbolicLink(directory.resolve("bin"), Unibus.root().resolve("bin"));
-        NodeProcess.Builder builder = scenario.aNode().in(directory.resolve("unibus-data"));
-        boolean asTyped = isFree(HTTP_PORT) && isFree(NATS_PORT);
-        if (asTyped) {
-            builder.http("127.0.0.1:" + HTTP_PORT).nats("127.0.0.1:" + NATS_PORT);
-        }
-        URI url = builder.start().awaitReady().http();
 
-        // longer pauses, for a listener that is slow to start or to print what it hears
-        String typed = Readme.tour().replace("sleep 3", "sleep 10").replace("sleep 1;", "sleep 10;");
-        ProcessBuilder shell = scenario.unibus().builder(List.of()).directory(directory.toFile());
-        shell.command("bash", "-euo", "pipefail", "-c", typed);
-        if (!asTyped) {
-            shell.environment().put("UNIBUS_URL", url.toString());
-        }
-        Unibus.Result result = scenario.unibus().run(shell, LIMIT);
+        Unibus.Result result = type("README.md", directory, "--bus-auth", "enforce");
 
-        assertThat(result.exitCode()).as(result.output() + result.errors()).isZero();
+        assertThat(result.errors()).contains("bob has joined team.chat");
+        assertThat(result.output()).contains(" as alice, U", " as bob, U", "member of team.chat");
+        assertThat(result.output()).as("what Alice hears").endsWith("bob: Hello\n");
+    }
+
+    @Test
+    @Tag("long")
+    void everyCommandWithoutInvitationStringsWorks() throws IOException {
+        Path directory = Files.createDirectory(scenario.directory("reader"));
+
+        Unibus.Result result = type("docs/security.md", directory);
+
         assertThat(result.errors().lines())
                 .as("what the tour says beside its answers: the warning about the admin's identity, and who listens")
                 .satisfiesExactly(
@@ -56,6 +54,30 @@ final class ReadmeTourIT {
                 .as("what Bob has verified: a room made, an invitation, a new key")
                 .containsPattern("subject team.chat, epoch 2\\nlink +3, ");
         assertThat(result.output()).as("what Bob hears").endsWith("Alice: Hello, Bob\n");
+    }
+
+    private Unibus.Result type(String page, Path directory, String... options) throws IOException {
+        Files.createSymbolicLink(directory.resolve("bin"), Unibus.root().resolve("bin"));
+        NodeProcess.Builder builder =
+                scenario.aNode().in(directory.resolve("unibus-data")).with(options);
+        boolean asTyped = isFree(HTTP_PORT) && isFree(NATS_PORT);
+        if (asTyped) {
+            builder.http("127.0.0.1:" + HTTP_PORT).nats("127.0.0.1:" + NATS_PORT);
+        }
+        URI url = builder.start().awaitReady().http();
+
+        // longer pauses, for a listener that is slow to start or to print what it hears
+        String typed = Readme.tour(page).replace("sleep 3", "sleep 10").replace("sleep 1;", "sleep 10;");
+        ProcessBuilder shell = scenario.unibus().builder(List.of()).directory(directory.toFile());
+        shell.command("bash", "-euo", "pipefail", "-c", typed);
+        shell.environment().put("XDG_CONFIG_HOME", directory.resolve("config").toString());
+        if (!asTyped) {
+            shell.environment().put("UNIBUS_URL", url.toString());
+        }
+        Unibus.Result result = scenario.unibus().run(shell, LIMIT);
+
+        assertThat(result.exitCode()).as(result.output() + result.errors()).isZero();
+        return result;
     }
 
     private static boolean isFree(int port) {

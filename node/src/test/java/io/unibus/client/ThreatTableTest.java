@@ -26,9 +26,15 @@ final class ThreatTableTest {
         Set<String> rows = new TreeSet<>(rows(document, "| the node … |"));
         rows.addAll(rows(document, "| attack |"));
         rows.addAll(rows(document, "| attack on calls |"));
+        rows.addAll(rows(document, "| attack on invitations |"));
 
         Set<String> tested = Stream.of(
-                        EvilNodeIT.class, EvilBusIT.class, EvilHistoryIT.class, EvilPeerIT.class, EvilCallsIT.class)
+                        EvilNodeIT.class,
+                        EvilBusIT.class,
+                        EvilHistoryIT.class,
+                        EvilPeerIT.class,
+                        EvilCallsIT.class,
+                        EvilInvitationsIT.class)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
                 .map(test -> test.getAnnotation(Threat.class))
                 .filter(Objects::nonNull)

@@ -12,10 +12,13 @@ import io.unibus.client.RoomRolledBackException;
 import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
+import io.unibus.client.internal.token.TokenText;
 import io.unibus.node.cli.call.CallCommand;
 import io.unibus.node.cli.call.JobCommand;
 import io.unibus.node.cli.call.ServeCommand;
 import io.unibus.node.cli.call.WhoCommand;
+import io.unibus.node.cli.invite.InviteCommand;
+import io.unibus.node.cli.invite.JoinCommand;
 import io.unibus.node.cli.operator.CaCommand;
 import io.unibus.node.cli.operator.ClusterCommand;
 import io.unibus.node.cli.operator.ClusterKeyCommand;
@@ -60,10 +63,11 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  unibus demo",
             "  unibus node",
-            "  unibus identity new alice.seed",
-            "  unibus user add U... --handle alice --admin",
-            "  unibus room create --identity alice.seed team.chat",
-            "  unibus send --identity alice.seed team.chat Hello",
+            "  unibus invite --name alice --admin",
+            "  unibus join STRING",
+            "  unibus room create team.chat",
+            "  unibus invite team.chat --name bob",
+            "  unibus send team.chat Hello",
             "",
             "Exit codes: 0 done, 1 refused or unexpected, 2 usage, 69 unavailable,",
             "70 broken, 75 try again, 78 configuration."
@@ -71,6 +75,8 @@ import picocli.CommandLine.Option;
 final class RootCommand extends BaseCommand {
     private static final List<Class<?>> COMMANDS = List.of(
             ProfileCommand.class,
+            InviteCommand.class,
+            JoinCommand.class,
             IdentityCommand.class,
             UserCommand.class,
             RoomCommand.class,
@@ -138,7 +144,7 @@ final class RootCommand extends BaseCommand {
 
     private static int reportUsage(CommandLine.ParameterException e, String[] args) {
         CommandLine command = e.getCommandLine();
-        command.getErr().println("unibus: " + usageMessage(e));
+        command.getErr().println("unibus: " + TokenText.redact(usageMessage(e)));
         CommandSpec spec = command.getCommandSpec();
         command.getErr().println("Try `" + spec.qualifiedName() + " --help`.");
         return ExitCode.USAGE.code();
@@ -163,7 +169,9 @@ final class RootCommand extends BaseCommand {
         if (e instanceof ConfigurationException configuration) {
             configuration.problems().forEach(problem -> command.getErr().println("unibus: " + problem));
         } else if (e instanceof ProblemException problem) {
-            command.getErr().println(PrintableText.of("unibus: " + problem.detail() + " (" + problem.code() + ")"));
+            command.getErr()
+                    .println(PrintableText.of(
+                            "unibus: " + TokenText.redact(problem.detail()) + " (" + problem.code() + ")"));
         } else if (e instanceof CallException call) {
             command.getErr().println(PrintableText.of("unibus: " + call.getMessage() + " (" + call.code() + ")"));
         } else if (e instanceof ClientException) { // may repeat what a node or a peer has sent

@@ -9,6 +9,7 @@ import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
 import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.LostRemovals;
+import io.unibus.client.internal.state.MemoryFolder;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
@@ -42,10 +43,42 @@ public final class RoomChains {
 
     private final ControlPlane client;
     private final ChainPins pins;
+    private final AwaitedChains awaited;
 
     public RoomChains(ControlPlane client, ChainPins pins) {
+        this(client, pins, new AwaitedChains(new MemoryFolder()));
+    }
+
+    public RoomChains(ControlPlane client, ChainPins pins, AwaitedChains awaited) {
         this.client = client;
         this.pins = pins;
+        this.awaited = awaited;
+    }
+
+    public AwaitedChains awaited() {
+        return awaited;
+    }
+
+    /** Returns whether a room must have a chain, whatever a node says: one was verified, or an invitation string names one. */
+    public boolean isKnownOrAwaited(RoomId room) {
+        return known(room).isPresent() || !awaited.of(room).isEmpty();
+    }
+
+    /** Stores the chain of a room for which a string was used, if it is the one that the string promises. */
+    private void requireAwaited(RoomId room) {
+        List<AwaitedChain> promises = awaited.of(room);
+        if (promises.isEmpty()) {
+            return;
+        }
+        List<RoomLink> links = new ArrayList<>();
+        PinnedChain chain = readWhole(room, links);
+        AwaitedChain kept = promises.stream()
+                .filter(promise -> promise.breach(links).isEmpty())
+                .findFirst()
+                .orElseThrow(() -> new RoomForgedException(
+                        room, promises.get(0).breach(links).orElseThrow()));
+        pins.append(links, chain);
+        awaited.settle(kept);
     }
 
     /** Returns the verified chain without asking the node. */
@@ -63,15 +96,17 @@ public final class RoomChains {
      * @throws RoomForgedException when a link was signed by somebody who was not allowed to
      */
     public Optional<PinnedChain> refresh(RoomId room) {
+        requireAwaited(room);
         return read(room, pins.find(room), pins::append);
     }
 
     /**
-     * Verifies the chain of a room as {@link #refresh} does, but stores nothing.
+     * Verifies the chain of a room as {@link #refresh} does, but stores nothing unless a string was used for it.
      *
      * @param before an earlier preview, which the chain must continue
      */
     public Optional<ChainPreview> preview(RoomId room, Endpoint self, Optional<ChainPreview> before) {
+        requireAwaited(room);
         Optional<ChainPreview> known = before.or(() ->
                 pins.find(room).map(chain -> new ChainPreview(chain, lastInviter(pins.links(room, 1), self))));
         List<Endpoint> inviters = new ArrayList<>();

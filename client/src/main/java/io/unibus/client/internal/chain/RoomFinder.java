@@ -45,8 +45,11 @@ public final class RoomFinder {
                 .orElseThrow(() -> new ProblemException(
                         404,
                         "room-not-found",
-                        "You are not a member of a room with the id or subject " + name
-                                + "; `unibus room list` shows your rooms."));
+                        chains.awaited().has(name)
+                                ? "You have not been admitted to " + name + " yet; `unibus join` with the invitation"
+                                        + " string waits for that, or says why not."
+                                : "You are not a member of a room with the id or subject " + name
+                                        + "; `unibus room list` shows your rooms."));
     }
 
     /**
@@ -63,7 +66,8 @@ public final class RoomFinder {
                 .map(MemberRoom::roomId);
         Stream<RoomId> verified =
                 chains.firstLinks(new Subject(id.value())).stream().map(LinkContent::room);
-        Stream.concat(named, verified)
+        Stream<RoomId> awaited = chains.awaited().roomsOf(new Subject(id.value())).stream();
+        Stream.concat(Stream.concat(named, verified), awaited)
                 .filter(room -> !room.equals(id))
                 .findFirst()
                 .ifPresent(other -> {
@@ -74,6 +78,10 @@ public final class RoomFinder {
     private MemberRoom confirmed(MemberRoom listed) {
         RoomId room = listed.roomId();
         Subject subject = listed.subject();
+        List<RoomId> awaited = chains.awaited().roomsOf(subject);
+        if (!awaited.isEmpty() && !awaited.contains(room)) {
+            throw new AmbiguousRoomException(subject, room, awaited);
+        }
         Optional<PinnedChain> chain = chains.known(room);
         if (chain.isEmpty() && listed.policy().encrypted()) {
             chain = chains.refresh(room);

@@ -9,7 +9,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -42,6 +44,15 @@ public final class AuthorityFile {
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("every Java platform has TLS and PKIX", e);
         }
+    }
+
+    /**
+     * Returns the certificates in a file.
+     *
+     * @throws MalformedException when the file cannot be read or holds none
+     */
+    public static List<X509Certificate> certificates(Path file) {
+        return read(file).stream().map(X509Certificate.class::cast).toList();
     }
 
     private static Collection<? extends Certificate> read(Path file) {

@@ -48,6 +48,7 @@ public final class ClientEngine {
      * Everything that a client is built with.
      *
      * @param rekeyer empty if the program rekeys by itself
+     * @param admission admits those who have used invitation strings
      * @param opensAll false to open only the rooms that the program names
      * @param release frees the state directory
      */
@@ -56,6 +57,7 @@ public final class ClientEngine {
             EpochKeySource keys,
             Optional<RoomRekeyer> rekeyer,
             RoomChains chains,
+            Runnable admission,
             ControlPlane control,
             BusLink.Connector connector,
             ClientRuntime runtime,
@@ -71,6 +73,7 @@ public final class ClientEngine {
     private final BusSession session;
     private final FrameSender sender;
     private final RoomDirectory directory;
+    private final AdmissionTask admission;
     private final RoomPatrol patrol;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
@@ -98,7 +101,8 @@ public final class ClientEngine {
                 this::failed);
         this.directory = new RoomDirectory(
                 self, new RoomOpener(setup.signer(), setup.chains(), setup.keys(), parts), parts, setup.opensAll());
-        this.patrol = new RoomPatrol(nodes, directory, parts);
+        this.admission = new AdmissionTask(setup.admission(), runtime, this::failed);
+        this.patrol = new RoomPatrol(nodes, directory, admission, parts);
     }
 
     /** Connects, and opens the joined rooms. Closes the client if that fails. */
@@ -106,6 +110,7 @@ public final class ClientEngine {
         try {
             session.expect(setup.memory().joined());
             session.open(new HintSubject(BusSubjects.hints(setup.signer().endpoint())));
+            admission.runNow();
             directory.start();
             patrol.start();
             requireNoFault();
@@ -128,7 +133,7 @@ public final class ClientEngine {
         }
     }
 
-    /** The subject on which nodes tell that the rooms of this identity have changed, or that one was granted. */
+    /** The subject on which nodes tell that the rooms of this identity have changed, that one was granted, or of a joiner. */
     private final class HintSubject implements GrantedSubject {
         private final String subject;
         private boolean wasDisconnected;
@@ -146,6 +151,7 @@ public final class ClientEngine {
         public void arrived(BusMessage hint) {
             session.retryDenied();
             directory.requestUpdate();
+            admission.request();
         }
 
         @Override
@@ -158,6 +164,7 @@ public final class ClientEngine {
         public void granted(BusLink link) {
             if (wasDisconnected) {
                 directory.requestUpdate();
+                admission.request();
             }
         }
     }

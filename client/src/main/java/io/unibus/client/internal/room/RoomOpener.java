@@ -73,9 +73,7 @@ final class RoomOpener {
     }
 
     private boolean isPlain(MemberRoom listed, Optional<ChainPreview> preview) {
-        return !isListedWithChain(listed)
-                && preview.isEmpty()
-                && chains.known(listed.roomId()).isEmpty();
+        return !isListedWithChain(listed) && preview.isEmpty() && !chains.isKnownOrAwaited(listed.roomId());
     }
 
     /**

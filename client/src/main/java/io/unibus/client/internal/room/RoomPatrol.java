@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Looks every half minute for what no hint has told: the nodes, the list of rooms, the chains of rooms that are in use, and
+ * Looks every half minute for what no hint has told: the nodes, the list of rooms, joiners, the chains of rooms that are in use, and
  * the ends of some histories, whose last frame the bus may have failed to deliver. Its cost does not grow with the number of
  * idle rooms. Thread-safe.
  */
@@ -23,11 +23,13 @@ final class RoomPatrol {
 
     private final NodeFinder nodes;
     private final RoomDirectory directory;
+    private final AdmissionTask admission;
     private final ClientParts client;
     private final SerialTask round;
     private int turn;
 
-    RoomPatrol(NodeFinder nodes, RoomDirectory directory, ClientParts client) {
+    RoomPatrol(NodeFinder nodes, RoomDirectory directory, AdmissionTask admission, ClientParts client) {
+        this.admission = admission;
         this.nodes = nodes;
         this.directory = directory;
         this.client = client;
@@ -52,6 +54,7 @@ final class RoomPatrol {
             return;
         }
         directory.requestUpdate();
+        admission.request();
         List<RoomLane> idle = new ArrayList<>();
         for (JoinedRoom room : directory.rooms()) {
             RoomLane lane = room.messages();

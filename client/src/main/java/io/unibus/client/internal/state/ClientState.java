@@ -3,6 +3,14 @@ package io.unibus.client.internal.state;
 /**
  * Everything that a client remembers.
  *
+ * @param issued the records of the invitation strings that it has made
+ * @param awaited the requirements of the strings that it has used
  * @param release frees it when the client has ended
  */
-public record ClientState(ChainPins pins, RoomMemory memory, Runnable release) {}
+public record ClientState(
+        ChainPins pins, RoomMemory memory, DocumentFolder issued, DocumentFolder awaited, Runnable release) {
+    /** Creates a state that keeps invitations in memory only. */
+    public ClientState(ChainPins pins, RoomMemory memory, Runnable release) {
+        this(pins, memory, new MemoryFolder(), new MemoryFolder(), release);
+    }
+}

@@ -67,6 +67,7 @@ final class ScriptedClient {
                 },
                 Optional.empty(),
                 new RoomChains(nodes, new NoPins()),
+                () -> {},
                 nodes,
                 nodes,
                 runtime,

@@ -111,7 +111,7 @@ final class HostAllowlist implements Allowlist {
     }
 
     /** Runs work on the open store. If there is none, creates it when {@code create} is set, and fails otherwise. */
-    private <T> T onStore(boolean create, Function<UserStore, T> work) {
+    <T> T onStore(boolean create, Function<UserStore, T> work) {
         return onStore(create, work, path -> {
             try (UserStore store = NodeStore.open(path, OP_TIMEOUT)) {
                 return work.apply(store);
@@ -164,7 +164,7 @@ final class HostAllowlist implements Allowlist {
     }
 
     /** Waits for a node that was just started and joins its cluster: the first admin is made right after that. */
-    private void awaitNode(Path path) {
+    void awaitNode(Path path) {
         long deadline = System.nanoTime() + START_LIMIT.toNanos();
         boolean told = false;
         while (StoreChoice.isOfCluster(path)
@@ -211,12 +211,12 @@ final class HostAllowlist implements Allowlist {
     }
 
     /** Changes the allowlist, and writes the request and its result to the audit log of the data directory. */
-    private User changeWithAudit(AskedChange asked, Supplier<Outcome<User>> change) {
+    <T> T changeWithAudit(AskedChange asked, Supplier<Outcome<T>> change) {
         try {
-            Outcome<User> outcome = change.get();
+            Outcome<T> outcome = change.get();
             audit(
                     asked,
-                    outcome instanceof Outcome.Refused<User> refused
+                    outcome instanceof Outcome.Refused<T> refused
                             ? refused.rejection().code()
                             : AskedChange.DONE);
             return valueOf(outcome);

@@ -244,10 +244,9 @@ public final class InitCommand extends BaseCommand {
                 out().println("  " + start);
             }
         }
-        out().println("\nThen create the first admin" + (cluster.isEmpty() ? "" : ", on any one host")
-                + "; admin.seed is its private seed:");
-        out().println("  " + (isService ? "sudo -u unibus " : "")
-                + "unibus user add \"$(unibus identity new admin.seed)\" --handle admin --admin"
+        out().println("\nThen invite the first admin" + (cluster.isEmpty() ? "" : ", on any one host")
+                + "; it prints the string for `unibus join`, on any machine:");
+        out().println("  " + (isService ? "sudo -u unibus " : "") + "unibus invite --name admin --admin"
                 + (isService ? " --data-dir /var/lib/unibus" : ""));
     }
 

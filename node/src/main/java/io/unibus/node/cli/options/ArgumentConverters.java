@@ -130,7 +130,7 @@ public final class ArgumentConverters {
         }
     }
 
-    static final class ToNodeUrl implements ITypeConverter<URI> {
+    public static final class ToNodeUrl implements ITypeConverter<URI> {
         @Override
         public URI convert(String text) {
             try {

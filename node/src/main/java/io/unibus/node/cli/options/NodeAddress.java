@@ -40,6 +40,11 @@ public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust, Li
                 ca.file().map(TrustedCa::contextOf).or(() -> ownTrust(node)));
     }
 
+    /** Returns the address of a node on this host, with the trust in exactly its certificates. */
+    public static NodeAddress ofHost(DataDirectory.RunningNode node) {
+        return of(node, new CaOption());
+    }
+
     /** Returns the trust in exactly the certificates of a node on this host; empty when the node has no TLS. */
     static Optional<SSLContext> ownTrust(DataDirectory.RunningNode node) {
         return node.certificates().isEmpty()

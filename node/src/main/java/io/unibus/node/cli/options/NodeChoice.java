@@ -1,6 +1,7 @@
 package io.unibus.node.cli.options;
 
 import io.unibus.client.Profile;
+import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
@@ -8,6 +9,7 @@ import io.unibus.node.tls.TrustedCa;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -144,6 +146,17 @@ public final class NodeChoice {
     /** Prints which node or store is used, on a terminal or with {@code --verbose}. */
     public void tell(String message) {
         source.tell(command, message);
+    }
+
+    /** Returns the authorities that a command trusts, as {@link #addressFor} chooses them; empty if none is named. */
+    public List<X509Certificate> authorities(Optional<Profile> profile, NodeAddress address) {
+        return profile.filter(it -> !isGiven("--ca") && it.urls().contains(address.url()))
+                .map(Profile::authorities)
+                .filter(own -> !own.isEmpty())
+                .or(() -> ca.file()
+                        .filter(file -> address.publicUrl().getScheme().equals("https"))
+                        .map(AuthorityFile::certificates))
+                .orElse(List.of());
     }
 
     /** Returns the data directory on this host. */

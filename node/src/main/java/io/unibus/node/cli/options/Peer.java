@@ -4,9 +4,12 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.StateDirectory;
+import io.unibus.client.StateDirectoryException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
+import io.unibus.client.internal.state.FileFolder;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,6 +50,15 @@ public record Peer(
                 .state(state.get());
         node.trust().ifPresent(builder::trust);
         return transport.apply(builder);
+    }
+
+    /** Returns whether the state directory has records of invitation strings. It need not exist. */
+    public boolean hasInvited() {
+        try {
+            return Files.isDirectory(state.get().resolve(FileFolder.ISSUED));
+        } catch (StateDirectoryException e) { // there is no place for one
+            return false;
+        }
     }
 
     /** Opens the state directory; the caller closes it. */

@@ -23,7 +23,11 @@ public abstract class PeerCommand extends BaseCommand {
         Peer found = options.resolve();
         peer = found;
         run(found.identity(), found.control());
+        afterwards();
     }
+
+    /** Runs after the command has succeeded. */
+    protected void afterwards() {}
 
     protected abstract void run(Identity identity, ControlPlaneClient client);
 

@@ -1,6 +1,8 @@
 package io.unibus.node.cli.peer;
 
+import io.unibus.client.ClientException;
 import io.unibus.node.cli.options.JsonOption;
+import io.unibus.node.cli.options.Peer;
 import io.unibus.node.cli.options.PeerCommand;
 import io.unibus.node.cli.terminal.TableWidth;
 import io.unibus.node.cli.terminal.TextTable;
@@ -19,6 +21,25 @@ abstract class RoomSubcommand extends PeerCommand {
 
     @Mixin
     final TableWidth width = new TableWidth();
+
+    /** Admits those who have used an invitation string. Not before the command, which may void it by a removal. */
+    @Override
+    protected final void afterwards() {
+        Peer peer = peer();
+        StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
+        try {
+            if (peer.hasInvited()) {
+                withRooms(
+                                peer.identity(),
+                                peer.control(),
+                                rooms -> rooms.invitationStrings().admit())
+                        .forEach(
+                                joiner -> notices.tell("admitted " + joiner + ", who has used an invitation of yours"));
+            }
+        } catch (ClientException e) {
+            notices.tell("cannot admit those whom you have invited yet: " + e.getMessage());
+        }
+    }
 
     final void print(Room room) {
         json.print(out(), room::writeFields, () -> width.printOne(table(List.of(room), Object::toString), out()));

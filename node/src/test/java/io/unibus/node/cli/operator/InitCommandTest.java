@@ -89,7 +89,10 @@ class InitCommandTest {
     void hostAloneNeedsNoSecretOfItsOwn() {
         CommandRun written = init("--host fd00::1", directory);
         assertThat(written.exitCode()).isZero();
-        assertThat(written.out()).contains("create the first admin;").doesNotContain("any one host");
+        assertThat(written.out())
+                .contains("invite the first admin;")
+                .endsWith("unibus invite --name admin --admin" + System.lineSeparator())
+                .doesNotContain("any one host");
         assertThat(load(directory).http()).hasToString("[fd00::1]:8420");
         assertThat(load(directory).cluster()).isEmpty();
         assertThat(directory.resolve("cluster.key")).doesNotExist();

@@ -1,0 +1,121 @@
+package io.unibus.client.internal.invitation;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.chain.AwaitedChain;
+import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.client.internal.token.InvitationToken;
+import io.unibus.protocol.Handle;
+import io.unibus.protocol.User;
+import io.unibus.protocol.invitation.RedeemAnswer;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Uses invitation strings, and waits for their inviters. Thread-safe. */
+final class JoinerSide {
+    private final InvitationParts parts;
+
+    JoinerSide(InvitationParts parts) {
+        this.parts = parts;
+    }
+
+    Optional<Handle> redeem(InvitationToken token) {
+        Optional<Handle> handle = Optional.empty();
+        try {
+            handle = ask(token).user().map(User::handle);
+        } catch (ProblemException e) {
+            if (!isRefusal(e) || !isMemberDespiteRefusal(token)) {
+                throw e;
+            }
+        }
+        token.destination().ifPresent(to -> {
+            promiseOf(to).ifPresent(promise -> parts.chains().awaited().add(token.id(), promise));
+            parts.state().memory().join(to.room());
+        });
+        return handle;
+    }
+
+    private RedeemAnswer ask(InvitationToken token) {
+        try {
+            return NodePolling.answered(() -> parts.routes().redeem(token.id(), token.proofFor(parts.self())));
+        } catch (ProblemException e) { // nodes forget an invitation some days after its expiry
+            throw e.hasCode("invitation-unknown")
+                            && token.isExpired(parts.clock().instant())
+                    ? token.expired()
+                    : e;
+        }
+    }
+
+    private static boolean isRefusal(ProblemException e) {
+        return e.code().startsWith("invitation-");
+    }
+
+    /** Returns whether the string has done its work before it ended, so that using it again is no failure. */
+    private boolean isMemberDespiteRefusal(InvitationToken token) {
+        try {
+            return token.destination().filter(this::isListed).isPresent();
+        } catch (ProblemException e) { // as for one who is not on the allowlist
+            return false;
+        }
+    }
+
+    private boolean isListed(InvitationToken.Destination to) {
+        return parts.control().roomsOf(parts.self()).stream()
+                .anyMatch(listed -> listed.roomId().equals(to.room()));
+    }
+
+    private Optional<AwaitedChain> promiseOf(InvitationToken.Destination to) {
+        return to.origin()
+                .map(origin ->
+                        new AwaitedChain(to.room(), to.subject(), origin.head(), origin.inviter(), parts.self()));
+    }
+
+    boolean awaitAdmission(InvitationToken token, Duration limit) {
+        return token.destination()
+                .map(to -> NodePolling.until(limit, () -> isAdmitted(token, to)))
+                .orElse(true);
+    }
+
+    private boolean isAdmitted(InvitationToken token, InvitationToken.Destination to) {
+        if (!isListed(to)) {
+            Optional<ProblemException> refusal = refusal(token, to);
+            if (refusal.isEmpty()) {
+                return false;
+            }
+            if (!isListed(to)) { // the admission may have come just before the end
+                parts.state().memory().leave(to.room());
+                parts.chains().awaited().remove(token.id());
+                throw refusal.get();
+            }
+        }
+        if (to.origin().isPresent()) {
+            Optional<PinnedChain> unused = parts.chains().refresh(to.room());
+        }
+        return true;
+    }
+
+    /** Returns why the inviter will never admit this identity by a string; empty if it still may. */
+    private Optional<ProblemException> refusal(InvitationToken token, InvitationToken.Destination to) {
+        if (promiseOf(to)
+                .filter(promise ->
+                        promise.breach(parts.chains().storedLinks(to.room(), 1)).isEmpty())
+                .isPresent()) {
+            return Optional.of(new ProblemException(
+                    410,
+                    "invitation-used",
+                    "You have been in " + to.subject() + " since this invitation was made, and are not any more: ask"
+                            + " for a new one."));
+        }
+        if (token.isExpired(parts.clock().instant())) {
+            return Optional.of(token.expired());
+        }
+        try {
+            RedeemAnswer unused = ask(token);
+            return Optional.empty();
+        } catch (ProblemException e) {
+            if (isRefusal(e)) {
+                return Optional.of(e);
+            }
+            throw e;
+        }
+    }
+}

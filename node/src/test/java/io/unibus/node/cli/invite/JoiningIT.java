@@ -1,0 +1,268 @@
+package io.unibus.node.cli.invite;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.Profile;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.internal.token.BusAddress;
+import io.unibus.client.internal.token.InvitationToken;
+import io.unibus.client.invitation.InvitationRequest;
+import io.unibus.client.invitation.InvitationString;
+import io.unibus.client.join.BusJoiner;
+import io.unibus.node.TestNode;
+import io.unibus.node.cli.CommandRun;
+import io.unibus.node.config.NodeOption;
+import io.unibus.node.tls.TestAuthority;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Tests {@code unibus invite} and {@code unibus join} against nodes with bus-auth {@code enforce}. */
+@Timeout(120)
+final class JoiningIT {
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private static Path directory;
+
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() {
+        node = start("data", Map.of(NodeOption.TLS, "auto"));
+        done("join", "alice", asHost("data", "--name alice --admin"));
+    }
+
+    private static TestNode start(String data, Map<NodeOption, String> options) {
+        Map<NodeOption, String> all = new HashMap<>(options);
+        all.put(NodeOption.BUS_AUTH, "enforce");
+        return TestNode.start(directory.resolve(data), all);
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @Test
+    void theWaitingCommandAdmitsTheJoiner() throws Exception {
+        done("room create team.chat", "alice");
+        CompletableFuture<String> printed = new CompletableFuture<>();
+        StringWriter out = new StringWriter() {
+            @Override
+            public void flush() {
+                printed.complete(toString());
+            }
+        };
+        StringWriter err = new StringWriter();
+        CommandLine invite = new CommandLine(new InviteCommand())
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err));
+        FutureTask<Integer> waiting = new FutureTask<>(
+                () -> invite.execute("team.chat", "--name", "bob", "--profile", profile("alice"), "--expires", "60s"));
+        new Thread(waiting).start();
+        String string = printed.get(30, TimeUnit.SECONDS);
+
+        assertThat(done("join", "bob", string).out()).contains(" as bob, U", "member of team.chat");
+        done("send team.chat Hello", "bob");
+
+        assertThat(waiting.get(30, TimeUnit.SECONDS)).isZero();
+        assertThat(out.toString()).matches("unibus1[0-9a-z]+\\R");
+        assertThat(err.toString()).contains("bob has joined team.chat as " + endpoint("bob"));
+        assertThat(done("room verify team.chat", "alice").out()).contains("bob");
+        assertThat(done("join", "bob", string).out()).contains("used the profile", endpoint("bob"));
+        assertRefused("invitation-used", "thief", string);
+        assertThat(Files.readString(directory.resolve("data/audit.log"))).doesNotContain(string.substring(14, 30));
+    }
+
+    @Test
+    void aLaterCommandAdmitsAndASecondStringAddsARoom() {
+        done("room create later.one", "alice");
+        done("room create later.two --unencrypted", "alice");
+        CommandRun early = run("join --wait 1s", "carol", string("invite later.one --name carol", "alice"));
+        assertThat(early.exitCode()).as(early.err()).isEqualTo(75);
+        assertThat(early.err()).contains("ask them to run `unibus room list`");
+        assertThat(run("send later.one Hello", "carol").err()).contains("not been admitted");
+
+        assertThat(done("room list", "alice").err()).contains("admitted " + endpoint("carol"));
+        done("send later.one Hello", "carol");
+
+        CommandRun second = done("invite later.two --name carol --no-wait", "alice");
+        assertThat(second.err()).contains("only for those who are users");
+        assertRefused("invitation-for-users", "stranger", second.out());
+        try (UnibusClient running = UnibusClient.connect(profile("alice"))) {
+            assertThat(done("join", "carol", second.out()).out()).contains("member of later.two");
+            assertThat(running.controlPlane().members(running.room("later.two").id()))
+                    .hasSize(2);
+        }
+    }
+
+    @Test
+    void aUserPassesOnTheAddressOfItsProfile() {
+        done("join", "dave", string("invite --name dave", "alice"));
+        done("join", "erin", string("invite --name erin", "alice"));
+        done("room create daves.room", "dave");
+        try (UnibusClient dave = UnibusClient.connect(profile("dave"))) {
+            InvitationString string = dave.invitationStrings()
+                    .create(InvitationRequest.named("Erin E.")
+                            .toRoom(dave.room("daves.room").id()))
+                    .string();
+
+            assertThat(InvitationToken.parse(string.reveal()).address())
+                    .isEqualTo(InvitationToken.parse(asHost("data", "--name nobody"))
+                            .address());
+            assertThat(BusJoiner.join(string, Path.of(profile("erin")), Duration.ofSeconds(20))
+                            .isAdmitted())
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void endedStringsSayWhyAndLeaveNothing() {
+        done("room create ended", "alice");
+        String revoked = string("invite ended --name frank", "alice");
+        String id = InvitationString.parse(revoked).id().value().substring(0, 12);
+        done("invite revoke " + id, "alice");
+        assertRefused("invitation-revoked", "frank", revoked);
+        assertThat(done("invite list", "alice").out()).containsPattern(id + " +frank .* revoked");
+
+        String ofHost = asHost("data", "--name frank");
+        String data = " --data-dir " + directory.resolve("data");
+        assertThat(CommandRun.of("invite revoke " + ofHost + data).exitCode()).isZero();
+        assertThat(CommandRun.of("invite list" + data).out()).containsPattern("frank +member +- .* revoked");
+        assertRefused("invitation-revoked", "frank", ofHost);
+
+        BusAddress address = InvitationToken.parse(ofHost).address();
+        assertRefused(
+                "invitation-expired",
+                "frank",
+                InvitationToken.generate(address, Optional.empty(), Instant.now())
+                        .text());
+        assertRefused("truncated", "frank", ofHost.substring(0, 80));
+        assertThat(CommandRun.of(ofHost).err()).doesNotContain(ofHost.substring(14, 30));
+        assertThat(run("send", "alice", ofHost, "Hello").err()).doesNotContain(ofHost.substring(14, 30));
+    }
+
+    @Test
+    void anIdentityThatMayHaveUsedTheStringIsUsedAgain() {
+        InvitationToken token = InvitationToken.parse(asHost("data", "--name gina"));
+        Identity pending = Identity.create(Path.of(profile("gina") + ".joining"));
+        ControlPlaneClient.of(
+                        node.http(),
+                        pending,
+                        Profile.load(Path.of(profile("alice"))).trust())
+                .redeemInvitation(token.id(), token.proofFor(pending.endpoint()));
+
+        done("join", "gina", token.text());
+
+        assertThat(endpoint("gina")).isEqualTo(pending.endpoint().nkey());
+        assertThat(Path.of(profile("gina") + ".joining")).doesNotExist();
+    }
+
+    @Test
+    @Tag("long")
+    void onlyThePinnedAuthorityIsTrustedAndOnlyForItsNames() throws IOException {
+        TestAuthority authority = new TestAuthority();
+        Path ca = Files.writeString(directory.resolve("ca.pem"), authority.certificatePem());
+        TestAuthority.Issued issued = authority.issue("127.0.0.1");
+        String withoutAuthority = issued.certificatePem().replace(authority.certificatePem(), "");
+        new TestAuthority.Issued(withoutAuthority, issued.keys())
+                .writeTo(directory.resolve("cert.pem"), directory.resolve("key.pem"));
+        try (TestNode other = start(
+                "other",
+                Map.of(
+                        NodeOption.TLS, "files",
+                        NodeOption.TLS_CERT, directory.resolve("cert.pem").toString(),
+                        NodeOption.TLS_KEY, directory.resolve("key.pem").toString()))) {
+            assertThat(CommandRun.of("invite --name hal --data-dir " + directory.resolve("other"))
+                            .err())
+                    .contains("--public-ca");
+            String port = ":" + other.http().getPort();
+            assertRefused(
+                    "not trusted",
+                    "hal",
+                    asHost("other", "--name hal --public-url https://localhost" + port + " --public-ca " + ca));
+            BusAddress impostor = new BusAddress(
+                    List.of(other.http()),
+                    InvitationToken.parse(asHost("data", "--name hal"))
+                            .address()
+                            .pin());
+            assertRefused(
+                    "not of the authority",
+                    "hal",
+                    InvitationToken.generate(
+                                    impostor, Optional.empty(), Instant.now().plusSeconds(600))
+                            .text());
+
+            String string = asHost("other", "--name hal --admin --public-ca " + ca);
+            byte[] before = Files.readAllBytes(Path.of(profile("alice")));
+            assertThat(run("join", "alice", string).err()).contains("invitation-of-other-bus", "--profile NAME");
+            assertThat(Path.of(profile("alice"))).hasBinaryContent(before);
+
+            done("join", "hal", string);
+            done("room create hals.room", "hal");
+            assertThat(run("join", "alice", string("invite hals.room --name alice", "hal"))
+                            .err())
+                    .contains("invitation-of-other-bus");
+            done("join", "ida", string("invite --name ida", "hal"));
+        }
+    }
+
+    private static void assertRefused(String reason, String who, String string) {
+        CommandRun refused = run("join", who, string);
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.err()).contains(reason).doesNotContain(string.substring(14, 30), "Exception");
+        assertThat(directory).isDirectoryNotContaining("glob:**/" + who + "*");
+    }
+
+    private static String asHost(String data, String options) {
+        CommandRun invited = CommandRun.of("invite " + options + " --data-dir " + directory.resolve(data));
+        assertThat(invited.exitCode()).as(invited.err()).isZero();
+        return invited.out().strip();
+    }
+
+    private static String string(String invite, String who) {
+        return done(invite + " --no-wait", who).out().strip();
+    }
+
+    private static CommandRun done(String words, String who, String... more) {
+        CommandRun result = run(words, who, more);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result;
+    }
+
+    private static CommandRun run(String words, String who, String... more) {
+        List<String> all = new ArrayList<>(List.of(words.split(" ", -1)));
+        all.addAll(List.of(more));
+        all.add("--profile=" + profile(who));
+        return CommandRun.of(all);
+    }
+
+    private static String profile(String who) {
+        return directory.resolve(who).toString();
+    }
+
+    private static String endpoint(String who) {
+        return Profile.load(Path.of(profile(who))).identity().endpoint().nkey();
+    }
+}
