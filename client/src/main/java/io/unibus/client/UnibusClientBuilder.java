@@ -64,7 +64,6 @@ public final class UnibusClientBuilder {
     UnibusClientBuilder(Profile profile) {
         this.url = profile.urls().get(0);
         this.profile = profile;
-        this.others = profile.urls();
         this.identity = profile.identity();
         this.tls = profile.trust();
         this.authorities = profile.authorities();
@@ -210,7 +209,8 @@ public final class UnibusClientBuilder {
         if (directory == null && !stateless) {
             throw new IllegalStateException("a state directory is missing: set one, or choose a stateless client");
         }
-        List<URI> urls = Stream.concat(Stream.of(url), others.stream()).toList();
+        List<URI> own = profile == null ? List.of(url) : profile.urls();
+        List<URI> urls = Stream.concat(own.stream(), others.stream()).toList();
         ControlPlaneClient control = ControlPlaneClient.of(
                 new InviterAddress(urls, tls, authorities), known, CONNECT_TIMEOUT, REQUEST_TIMEOUT);
         BusLink.Connector bus = NatsLink.connector(

@@ -1,17 +1,20 @@
 package io.unibus.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatRuntimeException;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests with which node a client of several begins. The time limit is below that of a request to a frozen node. */
 @Timeout(10)
@@ -55,6 +58,27 @@ final class NodeRaceTest {
         first.answerWith("GET /readyz", 503, "application/json", "{}");
 
         assertAnsweredBy(first, List.of(frozenUrl(), first.url()));
+    }
+
+    @Test
+    void furtherNodesComeBesideThoseOfAProfile(@TempDir Path directory) {
+        first.answerWith("GET /readyz", 503, "application/json", "{}");
+        second.answerWith("GET /readyz", 200, "application/json", "{}");
+        for (FakeNode node : List.of(first, second)) { // ends the attempt before it gets to the bus
+            node.answerWith("GET /nodes", 200, "application/json", "malformed");
+        }
+        Profile profile = Profile.create(
+                directory.resolve("profile"),
+                Identity.generate(SeededRandom.fresh()),
+                List.of(first.url(), second.url()),
+                List.of());
+        UnibusClientBuilder builder =
+                UnibusClient.builder(profile).alsoAsk(frozenUrl()).stateless();
+
+        assertThatRuntimeException().isThrownBy(builder::connect);
+
+        assertThat(second.requests())
+                .contains("GET /nodes as " + profile.identity().endpoint().nkey());
     }
 
     private URI frozenUrl() {
