@@ -1,5 +1,8 @@
 package io.unibus.client.internal.profile;
 
+import io.unibus.client.internal.text.SavedText;
+import io.unibus.client.internal.text.TypedPath;
+import io.unibus.client.internal.text.UnclearTextException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,12 +28,17 @@ public record ProfilePlaces(Map<String, String> environment) {
         return locate(variable("UNIBUS_PROFILE").orElse("default"));
     }
 
+    /** Reads quotes, {@code ~} and {@code $HOME} as they are meant: no shell has seen the value in a unit or an env file. */
     public Path locate(String nameOrFile) {
-        if (NAME.matcher(nameOrFile).matches()) {
-            return directory().resolve(nameOrFile);
+        String bare = SavedText.unquote(nameOrFile);
+        if (NAME.matcher(bare).matches()) {
+            return directory().resolve(bare);
         }
-        // No shell has expanded what comes from a unit file, a program, or --profile=~/file.
-        return nameOrFile.startsWith("~/") ? home().resolve(nameOrFile.substring(2)) : Path.of(nameOrFile);
+        try {
+            return Path.of(TypedPath.expand(bare, Map.of("HOME", home().toString())));
+        } catch (UnclearTextException e) {
+            return Path.of(bare); // if there is no such file, the message shows that it was not expanded
+        }
     }
 
     /**

@@ -22,6 +22,16 @@ final class ProfilePlacesTest {
     }
 
     @Test
+    void quotesAndHomeThatNoShellHasSeenAreReadAsMeant() {
+        ProfilePlaces places = new ProfilePlaces(Map.of("HOME", "/home/a", "UNIBUS_PROFILE", "\"work\""));
+
+        assertThat(places.chosen()).hasToString("/home/a/.config/unibus/work");
+        assertThat(places.locate("$HOME/work")).hasToString("/home/a/work");
+        assertThat(places.locate("'~/work'")).hasToString("/home/a/work");
+        assertThat(places.locate("/srv/$BOT")).hasToString("/srv/$BOT");
+    }
+
+    @Test
     void variablesChooseDirectoryAndProfileUnlessTheyAreEmpty() {
         assertThat(new ProfilePlaces(Map.of("XDG_CONFIG_HOME", "/c", "UNIBUS_PROFILE", "work")).chosen())
                 .hasToString("/c/unibus/work");
