@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
+import io.unibus.client.invitation.InvitationString;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,6 +65,13 @@ final class InitCommandIT {
         Path stranger = scenario.directory("stranger.seed");
         scenario.unibus().run("identity", "new", stranger.toString());
         assertThat(ask(asking, stranger).errors()).contains("user-unknown");
+
+        String string = unibus.run("invite", "--name=alice", "--admin", data).output();
+        assertThat(InvitationString.parse(string).urls()).hasSize(3);
+        String profile = "--profile=" + scenario.directory("alice");
+        Unibus.Result joined = unibus.run("join", string, profile);
+        assertThat(joined.exitCode()).as(joined.errors()).isZero();
+        assertThat(unibus.run("invite", "list", profile).output()).containsPattern("alice +admin +- +1/1 +used");
     }
 
     private Unibus.Result ask(List<String> words, Path identity) {

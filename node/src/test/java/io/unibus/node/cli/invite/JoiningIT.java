@@ -96,6 +96,7 @@ final class JoiningIT {
     }
 
     @Test
+    @Tag("long")
     void aLaterCommandAdmitsAndASecondStringAddsARoom() {
         done("room create later.one", "alice");
         done("room create later.two --unencrypted", "alice");
