@@ -12,7 +12,7 @@ import java.util.Optional;
  * The path that an option names. Quotes, a comment and {@code ~} are read as they are meant, unless something exists
  * under the literal name: 0.0 and 0.1 took them literally, and a node must find its store again.
  *
- * @param warning present if the literal name is used for that reason
+ * @param warning present if the literal name is used although another may be meant
  */
 public record GivenPath(String text, Optional<String> warning) {
     private interface Meaning {
@@ -20,13 +20,16 @@ public record GivenPath(String text, Optional<String> warning) {
     }
 
     /**
-     * Reads an argument or an environment variable. Nodes and the commands that look for them both use this.
-     *
-     * @throws IllegalArgumentException when the meaning is not certain
+     * Reads an argument or an environment variable. Nodes and the commands that look for them both use this. A name
+     * that only looks as if a shell should have expanded it is taken literally, since scripts may mean it so.
      */
     public static GivenPath ofArgument(String text, Map<String, String> environment) {
         String bare = SavedText.unquote(text);
-        return choose(text, () -> bare.startsWith("/") ? bare : TypedPath.expand(bare, environment));
+        try {
+            return choose(text, () -> bare.startsWith("/") ? bare : TypedPath.expand(bare, environment));
+        } catch (IllegalArgumentException e) {
+            return new GivenPath(text, Optional.of("taken literally; if that is not meant: " + e.getMessage()));
+        }
     }
 
     /**

@@ -128,13 +128,8 @@ public final class OptionValues {
             add(option, given);
             return;
         }
-        try {
-            String path = use(GivenPath.ofArgument(given.text(), environment), given.source());
-            add(option, new Given(path, given.source(), given.onCommandLine()));
-        } catch (IllegalArgumentException e) {
-            problems.add(given.source() + ": " + e.getMessage());
-            problemOnCommandLine |= given.onCommandLine();
-        }
+        String path = use(GivenPath.ofArgument(given.text(), environment), given.source());
+        add(option, new Given(path, given.source(), given.onCommandLine()));
     }
 
     private String use(GivenPath path, String source) {

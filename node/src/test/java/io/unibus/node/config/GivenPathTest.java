@@ -73,6 +73,22 @@ final class GivenPathTest {
                 .doesNotContain("~", "\"");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"out/$Foo", "a$b.seed", "~x", "${NAME}/store"})
+    void argumentThatLooksUnexpandedIsTakenLiterally(String value) {
+        OptionValues values = OptionValues.resolve(Map.of(NodeOption.DATA_DIR, value), HOME);
+        assertThat(values.problems()).isEmpty();
+        assertThat(values.text(NodeOption.DATA_DIR)).contains(value);
+        assertThat(new ArgumentConverters.ToPath().convert(value)).isEqualTo(Path.of(value));
+    }
+
+    @Test
+    void commentAfterABareKeyIsNoPath() throws IOException {
+        Path file = Files.writeString(directory.resolve("node.properties"), "data-dir # comment\n");
+        OptionValues values = OptionValues.resolve(Map.of(NodeOption.CONFIG, file.toString()), HOME);
+        assertThat(values.problems()).singleElement().asString().contains("data-dir: it is empty");
+    }
+
     private OptionValues dataDir(String value) throws IOException {
         return OptionValues.resolve(Map.of(NodeOption.CONFIG, file(value)), HOME);
     }

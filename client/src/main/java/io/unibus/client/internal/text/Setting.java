@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 
 /** One {@code key=value} of a file. Immutable. The value may be a secret: no message has it. */
 public final class Setting {
-    /** The key and the separator, as {@link Properties#load(java.io.Reader)} finds them. */
-    private static final Pattern KEY = Pattern.compile("(?s)((?:[^\\\\=: \t\f]|\\\\.)*+)[ \t\f]*+[=:]?");
+    /** The key and the separator, as {@link Properties#load(java.io.Reader)} finds them. Spaces stay: a comment may follow. */
+    private static final Pattern KEY = Pattern.compile("(?s)((?:[^\\\\=: \t\f]|\\\\.)*+)(?:[ \t\f]*+[=:])?");
 
     private static final String DOUBLE_QUOTES = "\"\u201c\u201d\u201e";
     private static final String SINGLE_QUOTES = "'\u2018\u2019";
