@@ -23,6 +23,8 @@
     <module>store</module>
     <module>bootstrap</module>
     <module>client</module>
+    <module>gateway</module>
+    <module>mcp</module>
     <module>node</module>
     <module>packaging</module>
     <module>cluster-tests</module>
@@ -81,6 +83,16 @@
       <dependency>
         <groupId>io.unibus</groupId>
         <artifactId>unibus-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.unibus</groupId>
+        <artifactId>unibus-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.unibus</groupId>
+        <artifactId>unibus-mcp</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

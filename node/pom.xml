@@ -30,6 +30,14 @@
     </dependency>
     <dependency>
       <groupId>io.unibus</groupId>
+      <artifactId>unibus-gateway</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-mcp</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
       <artifactId>unibus-bootstrap</artifactId>
     </dependency>
     <dependency>

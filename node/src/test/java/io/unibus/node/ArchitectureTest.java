@@ -97,6 +97,15 @@ class ArchitectureTest {
         allow("io.unibus.client..", "io.unibus.protocol..")
                 .because("a bot must not carry a server with it")
                 .check(unibus);
+        allow("io.unibus.gateway..", "io.unibus.protocol..", "io.unibus.client..")
+                .because("it serves a peer's program, on a machine without a node")
+                .check(unibus);
+        allow("io.unibus.mcp..", "io.unibus.protocol..", "io.unibus.client..", "io.unibus.gateway..")
+                .because("it serves a peer's program, on a machine without a node")
+                .check(unibus);
+        forbid("io.unibus.(gateway|mcp)..", "io.unibus.client.internal..")
+                .because("what they do, any Java program can do")
+                .check(unibus);
         allow("io.unibus.store..", "io.unibus.protocol..")
                 .because("records are kept without knowing who asks for them")
                 .check(unibus);
@@ -165,14 +174,14 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheHttpPackageKnowsUndertow() {
+    void onlyTheHttpServersKnowUndertow() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.unibus.node.http..")
+                .resideOutsideOfPackages("io.unibus.node.http..", "io.unibus.gateway.loopback..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.undertow..", "org.xnio..")
-                .because("the library that serves HTTP can then be replaced in one place")
+                .because("the library that serves HTTP can then be replaced without touching what is served")
                 .check(unibus);
     }
 
