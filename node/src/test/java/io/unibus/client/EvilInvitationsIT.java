@@ -234,6 +234,22 @@ final class EvilInvitationsIT {
         assertThat(process(bob).verify(room)).isPresent();
     }
 
+    @Test
+    void aStringThatCameTooLateLeavesAMemberItsRoom() {
+        inviter.invite(room, mallory.endpoint(), MemberRole.OWNER);
+        NewInvitation open = invite(InvitationRequest.named("bob"));
+        NewInvitation revoked = invite(InvitationRequest.named("bob"));
+        inviter.invitationStrings().revoke(revoked.info().id());
+        process(mallory).invite(room, bob.endpoint(), MemberRole.MEMBER);
+        Rooms member = process(bob);
+
+        assertThatThrownBy(() -> member.invitationStrings().redeem(revoked.string()))
+                .hasMessageContaining("invitation-revoked");
+        assertThat(member.verify(room)).isPresent();
+        member.invitationStrings().redeem(open.string());
+        assertThat(member.verify(room)).isPresent();
+    }
+
     /** Returns the rooms of a new process of an identity, which reaches only the evil node. */
     private Rooms process(Identity identity) {
         return new Rooms(ControlPlaneClient.of(evil.http(), identity), identity, state(identity));

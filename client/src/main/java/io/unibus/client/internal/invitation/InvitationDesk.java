@@ -102,6 +102,13 @@ public final class InvitationDesk implements InvitationStrings {
         try {
             return register(token, request, Optional.of(request.handle()));
         } catch (ProblemException e) {
+            if (e.hasCode("no-such-route")) {
+                throw new ProblemException(
+                        e.status(),
+                        e.code(),
+                        "This node is older than 0.2.0 and knows no invitation strings: upgrade it, or use `unibus"
+                                + " user add` and `unibus room invite` with a public key.");
+            }
             boolean isForUsers =
                     e.hasCode("handle-taken") || (e.hasCode("admin-only") && request.role() != UserRole.ADMIN);
             if (request.room().isEmpty() || !isForUsers) {

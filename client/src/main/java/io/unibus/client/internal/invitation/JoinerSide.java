@@ -28,10 +28,22 @@ final class JoinerSide {
             }
         }
         token.destination().ifPresent(to -> {
-            promiseOf(to).ifPresent(promise -> parts.chains().awaited().add(token.id(), promise));
+            promiseOf(to)
+                    .filter(promise -> !isVerifiedMember(promise))
+                    .ifPresent(promise -> parts.chains().awaited().add(token.id(), promise));
             parts.state().memory().join(to.room());
         });
         return handle;
+    }
+
+    /** Returns whether this identity is in a verified chain with the string's head, which no promise may then block. */
+    private boolean isVerifiedMember(AwaitedChain promise) {
+        return parts.chains()
+                        .known(promise.room())
+                        .flatMap(chain -> chain.state().member(parts.self()))
+                        .isPresent()
+                && parts.chains().storedLinks(promise.room(), promise.head().number()).stream()
+                        .anyMatch(link -> link.place().equals(promise.head()));
     }
 
     private RedeemAnswer ask(InvitationToken token) {
@@ -52,10 +64,21 @@ final class JoinerSide {
     /** Returns whether the string has done its work before it ended, so that using it again is no failure. */
     private boolean isMemberDespiteRefusal(InvitationToken token) {
         try {
-            return token.destination().filter(this::isListed).isPresent();
+            return token.destination()
+                    .filter(this::isListed)
+                    .filter(this::isAsPromised)
+                    .isPresent();
         } catch (ProblemException e) { // as for one who is not on the allowlist
             return false;
         }
+    }
+
+    private boolean isAsPromised(InvitationToken.Destination to) {
+        return promiseOf(to)
+                .map(promise -> parts.chains().refresh(to.room()).isPresent()
+                        && promise.breach(parts.chains().storedLinks(to.room(), 1))
+                                .isEmpty())
+                .orElse(true);
     }
 
     private boolean isListed(InvitationToken.Destination to) {
