@@ -19,6 +19,7 @@ import io.unibus.node.cli.call.ServeCommand;
 import io.unibus.node.cli.call.WhoCommand;
 import io.unibus.node.cli.invite.InviteCommand;
 import io.unibus.node.cli.invite.JoinCommand;
+import io.unibus.node.cli.mcp.McpCommand;
 import io.unibus.node.cli.operator.CaCommand;
 import io.unibus.node.cli.operator.ClusterCommand;
 import io.unibus.node.cli.operator.ClusterKeyCommand;
@@ -86,6 +87,7 @@ final class RootCommand extends BaseCommand {
             CallCommand.class,
             WhoCommand.class,
             JobCommand.class,
+            McpCommand.class,
             SnapshotCommand.class,
             MigrateCommand.class,
             RequestCommand.class,

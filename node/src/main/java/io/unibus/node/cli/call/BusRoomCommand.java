@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** A command that joins one room on the bus. */
-abstract class BusRoomCommand extends PeerCommand {
+public abstract class BusRoomCommand extends PeerCommand {
     @Parameters(index = "0", paramLabel = "ROOM", description = "The room's subject, or its id.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String roomName;
@@ -24,22 +24,22 @@ abstract class BusRoomCommand extends PeerCommand {
     private final RekeyOption rekeys = new RekeyOption();
 
     /** Connects, and runs an action in the room. Closes the client afterwards. */
-    final void inRoom(Identity identity, StderrNotices notices, BiConsumer<UnibusClient, BusRoom> action) {
+    protected final void inRoom(Identity identity, StderrNotices notices, BiConsumer<UnibusClient, BusRoom> action) {
         try (UnibusClient bus = rekeys.applyTo(bus(identity, notices)).connect()) {
             action.accept(bus, bus.room(roomName));
         }
     }
 
-    final StderrNotices notices() {
+    protected final StderrNotices notices() {
         return new StderrNotices(err());
     }
 
-    final PrintWriter err() {
+    protected final PrintWriter err() {
         return spec.commandLine().getErr();
     }
 
     /** Returns the endpoints of members that are named by endpoint or by signed name. */
-    static Endpoint[] members(BusRoom room, List<String> names) {
+    protected static Endpoint[] members(BusRoom room, List<String> names) {
         return names.stream()
                 .map(name -> new MemberReference(name)
                         .in(() -> room.verify()

@@ -1,0 +1,14 @@
+package io.unibus.node.cli.mcp;
+
+import io.unibus.node.cli.options.BaseCommand;
+import picocli.CommandLine.Command;
+
+/** {@code unibus mcp}: groups the commands for the Model Context Protocol. */
+@Command(
+        name = "mcp",
+        description = "Share MCP servers with an encrypted room, and use them from an assistant.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {McpExposeCommand.class, McpConnectCommand.class},
+        footer = {"", "Examples:", "  unibus mcp expose team files -- ./file-server", "  unibus mcp connect team files"
+        })
+public final class McpCommand extends BaseCommand {}
