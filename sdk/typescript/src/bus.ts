@@ -1,0 +1,139 @@
+import process from 'node:process';
+import { Gateway, type Hello } from './gateway.js';
+import { Room } from './room.js';
+import { type ErrorListener, Services } from './services.js';
+import { RequestedStream, type Stream } from './streams.js';
+import type { Abortable, BusEvent, CreateRoomOptions, Invitation, InvitationString, InvitationStringOptions, RoomInfo } from './types.js';
+import { onAbort } from './waiting.js';
+
+/** How long a gateway that has not connected may take to end. It has nothing to send. */
+const UNCONNECTED_EXIT_MS = 1000;
+
+/** The signal gives up connecting; it has no effect on a bus that is connected. */
+export interface ConnectOptions extends Abortable {
+  /** The name or file of a profile from `unibus join`. By default `UNIBUS_PROFILE`, or else `default`. */
+  profile?: string | undefined;
+  /** A seed file, in place of a profile. */
+  identity?: string | undefined;
+  /** The URL of a node. */
+  url?: string | undefined;
+  /** A PEM file with the authority of the nodes' certificates. */
+  ca?: string | undefined;
+  /** The state directory. */
+  state?: string | undefined;
+  /** The command to start; by default `unibus` on the PATH. */
+  executable?: string | undefined;
+  /** Further options of `unibus gateway`. */
+  args?: readonly string[] | undefined;
+  /** The gateway's whole environment; by default that of this program. */
+  env?: Record<string, string | undefined> | undefined;
+  /** Gets each line of the gateway's log, which by default goes to standard error. */
+  log?: ((line: string) => void) | undefined;
+  /** Gets errors that nobody awaits, which by default go to standard error. */
+  onError?: ErrorListener | undefined;
+}
+
+/** Starts `unibus gateway`, and resolves when it has connected. The bus keeps the program running until it is closed. */
+export async function connect(options: ConnectOptions = {}): Promise<Bus> {
+  const { signal, executable = 'unibus', args = [], env, log = logLine, onError = logError } = options;
+  signal?.throwIfAborted();
+  const named = (['profile', 'identity', 'url', 'ca', 'state'] as const).filter((name) => options[name] !== undefined);
+  const gateway = new Gateway({ executable, args: [...named.map((name) => `--${name}=${options[name]}`), ...args], env, log });
+  try {
+    return new Bus(gateway, await gateway.hello({ signal }), onError);
+  } catch (error) {
+    await gateway.close(signal?.aborted ? 0 : UNCONNECTED_EXIT_MS);
+    throw error;
+  }
+}
+
+function logLine(line: string): void {
+  process.stderr.write(`${line}\n`);
+}
+
+function logError(error: unknown, { service }: { service: string }): void {
+  console.error('unibus: in the service %s:', service, error);
+}
+
+/** One identity's connection. It reconnects to nodes by itself, and ends only with its gateway. */
+export class Bus implements AsyncDisposable {
+  /** The public name of this identity. */
+  readonly endpoint: string;
+  /** The version of unibus that the gateway runs. */
+  readonly version: string;
+  readonly #gateway: Gateway;
+  readonly #services: Services;
+  #closed: Promise<void> | undefined;
+
+  constructor(gateway: Gateway, { endpoint, version }: Hello, onError: ErrorListener) {
+    this.endpoint = endpoint;
+    this.version = version;
+    this.#gateway = gateway;
+    this.#services = new Services(gateway, onError);
+  }
+
+  /** Joins a room that this identity is a member of or invited to, by its subject or id. */
+  async room(room: string, options?: Abortable): Promise<Room> {
+    return new Room(this.#gateway, this.#services, await this.#gateway.request('rooms.join', { ...options, room }));
+  }
+
+  /** Creates a room, and owns it. */
+  async createRoom(subject?: string, options?: CreateRoomOptions): Promise<Room> {
+    return new Room(this.#gateway, this.#services, await this.#gateway.request('rooms.create', { ...options, subject }));
+  }
+
+  async rooms(options?: Abortable): Promise<RoomInfo[]> {
+    return (await this.#gateway.request<{ rooms: RoomInfo[] }>('rooms.list', { ...options })).rooms;
+  }
+
+  /** Ends a membership, or declines an invitation, without joining the room. */
+  async leave(room: string, options?: Abortable): Promise<void> {
+    await this.#gateway.request('rooms.leave', { ...options, room });
+  }
+
+  async invitations(options?: Abortable): Promise<Invitation[]> {
+    return (await this.#gateway.request<{ invitations: Invitation[] }>('invitations.list', { ...options })).invitations;
+  }
+
+  /** Joins the rooms that these endpoints invite to, from now on. Each is told as the event `room-joined`. */
+  async acceptInvitationsFrom(endpoints: readonly string[], options?: Abortable): Promise<void> {
+    await this.#gateway.request('invitations.accept', { ...options, from: endpoints });
+  }
+
+  /** Makes the secret `string` with which the newcomer of this name runs `unibus join`. */
+  createInvitationString(name: string, options?: InvitationStringOptions): Promise<InvitationString & { readonly string: string }> {
+    return this.#gateway.request('strings.create', { ...options, name });
+  }
+
+  async invitationStrings(options?: Abortable): Promise<InvitationString[]> {
+    return (await this.#gateway.request<{ strings: InvitationString[] }>('strings.list', { ...options })).strings;
+  }
+
+  revokeInvitationString(id: string, options?: Abortable): Promise<InvitationString> {
+    return this.#gateway.request('strings.revoke', { ...options, id });
+  }
+
+  /** Tells what happens to the connection and the rooms, such as invitations, new members and lost messages. */
+  events(options?: Abortable): Promise<Stream<BusEvent>> {
+    return new RequestedStream<BusEvent>(this.#gateway, 'events', { ...options }, 'endless').opened();
+  }
+
+  /** Waits until the bus is closed, which aborting the signal does. Rejects if the gateway dies. */
+  async run({ signal }: Abortable = {}): Promise<void> {
+    const stopListening = onAbort(signal, () => void this.close());
+    await this.#gateway.ended.finally(stopListening);
+  }
+
+  /**
+   * Gives running handlers 5 s, sends what was published, and waits for the gateway's end. Loops over messages, presence and events end;
+   * whatever else still waits rejects. Never rejects itself.
+   */
+  close(): Promise<void> {
+    this.#closed ??= this.#services.close().then(() => this.#gateway.close());
+    return this.#closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}

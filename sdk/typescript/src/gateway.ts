@@ -1,0 +1,208 @@
+import { Buffer } from 'node:buffer';
+import { Budget } from './budget.js';
+import { GatewayError, UnibusError } from './errors.js';
+import { GatewayProcess, type Launch } from './process.js';
+import type { Abortable } from './types.js';
+import { deferred, onAbort, settled } from './waiting.js';
+import { decode, decodeError, encode, type Fields, isObject, isReceived, type WireError } from './wire.js';
+
+const PROTOCOL = 1;
+/** How long closing waits for the turn of requests that are still queued. */
+const DRAIN_MS = 10_000;
+
+export type StreamId = number | string;
+
+/** Gets what the gateway says about one request or incoming stream. Its methods must not throw. */
+export interface Receiver {
+  open?(): void;
+  item?(value: Fields, seq: number): void;
+  end(result: Fields): void;
+  fail(error: unknown): void;
+}
+
+/**
+ * The budget that a request waits for. Parts have their own, so that open requests cannot hold up the answers that they wait for.
+ * Endless streams wait for none: it could be for ever, and the gateway's refusal says more.
+ */
+export type Lane = 'request' | 'part' | 'stream' | 'endless';
+
+export interface Hello {
+  protocol: number;
+  version: string;
+  endpoint: string;
+  limits: { lineBytes: number; requests: number; requestBytes: number; streams: number };
+}
+
+interface Exchange {
+  receiver: Receiver;
+  lane?: Lane;
+  isWritten: boolean;
+  release(): void;
+}
+
+interface Line {
+  id?: StreamId | null;
+  result?: Fields;
+  error?: WireError;
+  method?: string;
+  params?: { stream: StreamId; seq: number; value: Fields; error: WireError };
+}
+
+/** The JSON-RPC connection. It never stops reading: the gateway's window bounds what each stream holds. */
+export class Gateway {
+  readonly #process: GatewayProcess;
+  readonly #log: Launch['log'];
+  readonly #exchanges = new Map<StreamId, Exchange>();
+  readonly #ended = deferred();
+  #budgets: Partial<Record<Lane, Budget>> = {};
+  #lineBytes = Number.POSITIVE_INFINITY;
+  #lastId = 0;
+  #refusal: GatewayError | undefined;
+
+  constructor(launch: Launch) {
+    this.#log = launch.log;
+    this.#process = new GatewayProcess(launch, (line) => this.#receive(line));
+    void this.#process.ended.then((reason) => {
+      if (this.#refusal) this.#ended.resolve();
+      else this.#ended.reject(reason);
+      this.#refusal ??= reason;
+      for (const id of this.#exchanges.keys()) this.forget(id)?.fail(this.#refusal);
+    });
+  }
+
+  /** Resolves after {@link close}, and rejects if the gateway ends by itself. */
+  get ended(): Promise<void> {
+    return this.#ended.promise;
+  }
+
+  get isClosed(): boolean {
+    return this.#refusal?.code === 'closed';
+  }
+
+  /** Waits until the gateway has connected, and adopts its limits. */
+  async hello(options: Abortable): Promise<Hello> {
+    const hello = await this.request<Hello>('hello', { ...options });
+    if (hello.protocol !== PROTOCOL) {
+      const message = `unibus ${hello.version} speaks protocol ${hello.protocol}, and this package ${PROTOCOL}: install the package of that version`;
+      throw new GatewayError('gateway-incompatible', message);
+    }
+    const { lineBytes, requests, requestBytes, streams } = hello.limits;
+    this.#lineBytes = lineBytes;
+    this.#budgets = {
+      request: new Budget((requests - streams) / 2, requestBytes / 4),
+      part: new Budget((requests - streams) / 2, requestBytes / 4),
+      stream: new Budget(streams * 0.75, requestBytes / 4),
+    };
+    return hello;
+  }
+
+  async request<T>(method: string, params: Abortable & Fields, lane: Lane = 'request'): Promise<T> {
+    const { promise, resolve, reject } = deferred<Fields>();
+    const id = this.start(method, params, lane, { end: resolve, fail: reject });
+    const stopListening = onAbort(params.signal, (reason) => {
+      reject(reason);
+      this.cancel(id);
+    });
+    try {
+      return decode(await promise);
+    } catch (error) {
+      if (isReceived(error)) Error.captureStackTrace(error); // shows the caller in place of the pipe's reader
+      throw error;
+    } finally {
+      stopListening();
+    }
+  }
+
+  /** Writes a request as soon as its lane has room. The receiver is not called before this returns. */
+  start(method: string, params: Abortable, lane: Lane, receiver: Receiver): StreamId {
+    params.signal?.throwIfAborted();
+    if (this.#refusal) throw this.#refusal;
+    const id = ++this.#lastId;
+    let line = JSON.stringify({ jsonrpc: '2.0', id, method, params: encode(params) });
+    const bytes = Buffer.byteLength(line);
+    if (bytes > this.#lineBytes) {
+      throw new UnibusError(
+        'line-too-long',
+        `This takes ${bytes} bytes, and the gateway reads ${this.#lineBytes} at once: send it in parts`,
+      );
+    }
+    const budget = this.#budgets[lane];
+    const exchange = { receiver, lane, isWritten: false, release: () => budget?.remove(claim) };
+    const claim = {
+      bytes,
+      start: () => {
+        exchange.isWritten = true;
+        this.#process.write(line);
+        line = '';
+      },
+    };
+    this.#exchanges.set(id, exchange);
+    if (budget) budget.add(claim);
+    else claim.start();
+    return id;
+  }
+
+  /** Listens to a stream that the gateway has opened, until {@link forget}. */
+  adopt(id: StreamId, receiver: Receiver): void {
+    this.#exchanges.set(id, { receiver, isWritten: true, release() {} });
+  }
+
+  forget(id: StreamId): Receiver | undefined {
+    const exchange = this.#exchanges.get(id);
+    this.#exchanges.delete(id);
+    exchange?.release();
+    return exchange?.receiver;
+  }
+
+  ack(stream: StreamId, seq: number): void {
+    if (this.#exchanges.has(stream)) this.#notify('ack', { stream, seq });
+  }
+
+  /** Cancels a request. One that was written stays open until the gateway has answered. */
+  cancel(stream: StreamId): void {
+    if (this.#exchanges.get(stream)?.isWritten) this.#notify('cancel', { stream });
+    else this.forget(stream);
+  }
+
+  /** Refuses further requests, ends the endless streams, lets the gateway send what was published, and waits for its end. */
+  async close(patienceMs?: number): Promise<void> {
+    this.#refusal ??= new GatewayError('closed', 'The bus is closed');
+    for (const [id, { lane }] of this.#exchanges) {
+      if (lane !== 'endless') continue;
+      this.cancel(id);
+      this.forget(id)?.fail(this.#refusal);
+    }
+    await settled(Promise.all([this.#budgets.request?.drained(), this.#budgets.part?.drained()]), DRAIN_MS);
+    await this.#process.stop(patienceMs);
+  }
+
+  #notify(method: string, params: Fields): void {
+    this.#process.write(JSON.stringify({ jsonrpc: '2.0', method, params }));
+  }
+
+  #receive(text: string): void {
+    const { id, result, error, method, params } = parse(text);
+    if (method && params) {
+      const receiver = this.#exchanges.get(params.stream)?.receiver;
+      if (method === 'item') receiver?.item?.(params.value, params.seq);
+      else if (method === 'open') receiver?.open?.();
+      else if (method === 'end') receiver?.end({});
+      else if (method === 'cancelled') this.forget(params.stream)?.fail(decodeError(params.error));
+    } else if (id === undefined || id === null) {
+      this.#log(text); // such as a warning of the Java machine
+    } else if (error) {
+      this.forget(id)?.fail(decodeError(error));
+    } else {
+      this.forget(id)?.end(result ?? {});
+    }
+  }
+}
+
+function parse(text: string): Line {
+  try {
+    const line: unknown = JSON.parse(text);
+    return isObject(line) ? line : {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,156 @@
+import { Buffer } from 'node:buffer';
+import { CallError, UnibusError } from './errors.js';
+import type { Gateway } from './gateway.js';
+import { Inbox } from './inbox.js';
+import type { Body, Content, Instance } from './types.js';
+import { decode, encodeBody, type Fields, isObject, isReceived } from './wire.js';
+
+/** Any member can call, so what is read whole has a limit. */
+const WHOLE_BYTES = 16 * 1024 * 1024;
+
+/** A call as its handler sees it. Iterating gives the caller's parts as they come. */
+export interface IncomingCall extends AsyncIterable<Content> {
+  readonly service: string;
+  /** The verified caller. */
+  readonly caller: Instance;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The time that the caller had left when the call came. */
+  readonly timeLeftMs?: number;
+  /** Aborts when nobody waits for the reply any more. */
+  readonly signal: AbortSignal;
+  /** Reads all that the caller sends, up to 16 MiB. */
+  bytes(): Promise<Uint8Array>;
+  /** Reads all that the caller sends, up to 16 MiB, as UTF-8. */
+  text(): Promise<string>;
+  /** Sends a part of the reply, and resolves when the caller has room for more. */
+  send(body: Body): Promise<void>;
+}
+
+/** A job as its handler sees it. A job may be run more than once: use its id to make an effect happen once. */
+export interface IncomingJob extends Content {
+  readonly id: string;
+  readonly service: string;
+  readonly attempt: number;
+  readonly submitter: string;
+  readonly submitterName?: string;
+  /** Aborts when this worker has lost the job. */
+  readonly signal: AbortSignal;
+  /** Leaves the job to another attempt, which begins when the lease is over. What the handler returns is ignored. */
+  giveUp(): void;
+}
+
+// biome-ignore lint/suspicious/noConfusingVoidType: a handler that returns nothing has the type void
+type Answer = Body | undefined | void;
+
+/** Returns the reply, or yields its parts. The caller gets code and message of a {@link CallError}, and of other errors only the name. */
+export type CallHandler = (call: IncomingCall) => Answer | AsyncIterable<Body> | Promise<Answer | AsyncIterable<Body>>;
+
+/** Returns the result. An error fails the job for good. */
+export type JobHandler = (job: IncomingJob) => Answer | Promise<Answer>;
+
+/** A stream that the gateway has opened for one call or job. */
+export class IncomingStream {
+  readonly #gateway: Gateway;
+  readonly #fields: Fields;
+  readonly #inbox: Inbox<Content>;
+  readonly #abort = new AbortController();
+
+  constructor(gateway: Gateway, { stream, ...fields }: Fields) {
+    this.#gateway = gateway;
+    this.#fields = fields;
+    const inbox = new Inbox<Content>(gateway);
+    this.#inbox = inbox;
+    inbox.id = stream as string;
+    gateway.adopt(inbox.id, { item: inbox.item.bind(inbox), end: () => inbox.end(), fail: (error) => this.#lose(error) });
+  }
+
+  asCall(): IncomingCall {
+    let whole: Promise<Uint8Array> | undefined;
+    const bytes = () => (whole ??= readWhole(call));
+    const call: IncomingCall = {
+      ...decode<Pick<IncomingCall, 'service' | 'caller' | 'headers'>>(this.#fields),
+      signal: this.#abort.signal,
+      bytes,
+      text: async () => Buffer.from(await bytes()).toString(),
+      send: (body) => this.#send(body),
+      [Symbol.asyncIterator]: () => ({ next: () => this.#inbox.next() }),
+    };
+    return call;
+  }
+
+  asJob(): IncomingJob {
+    return Object.assign(decode<IncomingJob>(this.#fields), {
+      signal: this.#abort.signal,
+      giveUp: () => this.cancel('The job was given up'),
+    });
+  }
+
+  /** Runs a handler, and ends the stream with its outcome. Errors that the other side does not learn in full go to `report`. */
+  async answer(handler: () => ReturnType<CallHandler>, report: (error: unknown) => void): Promise<void> {
+    try {
+      const answer = await handler();
+      if (isAsyncIterable(answer)) {
+        for await (const part of answer) await this.#send(part);
+        await this.#say('finish', {});
+      } else {
+        await this.#say('finish', encodeBody(answer ?? undefined));
+      }
+    } catch (error) {
+      await this.#finishWith(error, report);
+    } finally {
+      this.#gateway.forget(this.#inbox.id);
+      this.#inbox.discard('ended');
+    }
+  }
+
+  cancel(why: string): void {
+    this.#gateway.cancel(this.#inbox.id);
+    this.#gateway.forget(this.#inbox.id)?.fail(new CallError('cancelled', why, { ran: 'unknown' }));
+  }
+
+  async #finishWith(error: unknown, report: (error: unknown) => void): Promise<void> {
+    if (this.#isDueToEnd(error)) return;
+    // The error of a call that the handler has made itself is about that call: its `no-worker` would mislead this one's caller.
+    const isForCaller = error instanceof CallError && !isReceived(error);
+    if (!isForCaller) report(error);
+    const { code, message } = isForCaller ? error : { code: 'failed', message: error instanceof Error ? error.name : 'Error' };
+    try {
+      await this.#say('finish', { error: { code, message } });
+    } catch (refusal) {
+      if (isForCaller) await this.#finishWith(refusal, report);
+      else this.cancel('The handler has failed');
+    }
+  }
+
+  #isDueToEnd(error: unknown): boolean {
+    return this.#abort.signal.aborted && (error instanceof UnibusError || (error instanceof Error && error.name === 'AbortError'));
+  }
+
+  async #send(body: Body): Promise<void> {
+    await this.#say('send', encodeBody(body));
+  }
+
+  #say(method: string, params: Fields): Promise<unknown> {
+    return this.#gateway.request(method, { stream: this.#inbox.id, ...params, signal: this.#abort.signal }, 'part');
+  }
+
+  #lose(error: unknown): void {
+    this.#inbox.discard({ error });
+    this.#abort.abort(error);
+  }
+}
+
+async function readWhole(parts: AsyncIterable<Content>): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const { data } of parts) {
+    length += data.length;
+    if (length > WHOLE_BYTES) throw new CallError('too-large', `The service reads at most ${WHOLE_BYTES} bytes`);
+    chunks.push(data);
+  }
+  return new Uint8Array(Buffer.concat(chunks));
+}
+
+function isAsyncIterable(value: unknown): value is AsyncIterable<Body> {
+  return isObject(value) && Symbol.asyncIterator in value;
+}

@@ -1,0 +1,85 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import type { Readable } from 'node:stream';
+import { GatewayError } from './errors.js';
+import { deferred, ignore, settled } from './waiting.js';
+
+/** The gateway promises to end within 10 s of the end of its input. */
+const EXIT_MS = 12_000;
+/** How long last words may take after an exit, since another process may hold the pipes open. */
+const LAST_WORDS_MS = 200;
+const QUOTED_LOG_LINES = 10;
+
+export interface Launch {
+  executable: string;
+  args: readonly string[];
+  env: Record<string, string | undefined> | undefined;
+  log(line: string): void;
+}
+
+/** The child process, as lines in and out. It ends with its input, and so with this program, however that ends. */
+export class GatewayProcess {
+  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #ended = deferred<GatewayError>();
+  readonly #lastLog: string[] = [];
+
+  constructor({ executable, args, env, log }: Launch, onLine: (line: string) => void) {
+    // Detached, so that Ctrl-C reaches only the program, which may still want the bus while it shuts down.
+    const child = spawn(executable, ['gateway', '--stdio', ...args], { env, detached: true });
+    this.#child = child;
+    child.on('error', (cause) => this.#ended.resolve(missing(executable, cause)));
+    if (child.pid === undefined) return;
+
+    child.stdin.on('error', ignore); // the exit that follows says more than a broken pipe
+    readLines(child.stdout, onLine);
+    readLines(child.stderr, (line) => {
+      if (this.#lastLog.push(line) > QUOTED_LOG_LINES) this.#lastLog.shift();
+      log(line);
+    });
+    const closed = new Promise((resolve) => child.once('close', resolve));
+    child.once('exit', async (status, signal) => {
+      await settled(closed, LAST_WORDS_MS);
+      for (const pipe of child.stdio) pipe?.destroy();
+      const summary = `The unibus gateway has ended ${signal ? `by ${signal}` : `with status ${status}`}`;
+      this.#ended.resolve(new GatewayError('gateway-lost', [summary, ...this.#lastLog].join('\n  ')));
+    });
+  }
+
+  /** Resolves with the reason when the process is gone. */
+  get ended(): Promise<GatewayError> {
+    return this.#ended.promise;
+  }
+
+  write(line: string): void {
+    if (this.#child.pid !== undefined && this.#child.stdin.writable) this.#child.stdin.write(`${line}\n`);
+  }
+
+  /** Ends the input, and kills a gateway that outstays its time. */
+  async stop(patienceMs = EXIT_MS): Promise<void> {
+    if (this.#child.pid !== undefined) {
+      this.#child.stdin.end();
+      await settled(this.ended, patienceMs);
+      this.#child.kill('SIGKILL');
+    }
+    await this.ended;
+  }
+}
+
+function missing(executable: string, cause: Error): GatewayError {
+  const advice =
+    "Install unibus 0.2 or newer (docs/install.md in its source, or bin/unibus of a checkout), and put it on the PATH or name it: connect({ executable: '/path/to/unibus' })";
+  return new GatewayError('gateway-missing', `Cannot start '${executable}' (${cause.message}). ${advice}`, { cause });
+}
+
+/** Splits at line feeds only, and keeps characters whole across chunks. */
+function readLines(input: Readable, onLine: (line: string) => void): void {
+  let rest = '';
+  input.setEncoding('utf8');
+  input.on('error', ignore);
+  input.on('end', () => rest && onLine(rest));
+  input.on('data', (chunk: string) => {
+    const lines = chunk.split('\n');
+    lines[0] = rest + lines[0];
+    rest = lines.pop() ?? '';
+    for (const line of lines) onLine(line);
+  });
+}

@@ -1,0 +1,95 @@
+import { GatewayError } from './errors.js';
+import type { Gateway } from './gateway.js';
+import { type CallHandler, IncomingStream } from './incoming.js';
+import type { OfferOptions } from './types.js';
+import { deferred, ignore, onAbort, settled } from './waiting.js';
+
+const GRACE_MS = 5000;
+
+/** An offer to take calls or jobs. Aborting the signal that it was made with closes it without grace. */
+export interface Service extends AsyncDisposable {
+  /** Resolves when the offer is withdrawn, and rejects if it ends otherwise, as when this identity is removed from the room. */
+  readonly closed: Promise<void>;
+  /** Withdraws the offer, gives running handlers `graceMs` (5 s) to finish, and then cancels them. */
+  close(options?: { graceMs?: number }): Promise<void>;
+}
+
+/** Is told of errors that nobody awaits: those of handlers, and the end of a service. */
+export type ErrorListener = (error: unknown, context: { service: string }) => void;
+
+/** The open services of a bus. */
+export class Services {
+  readonly #gateway: Gateway;
+  readonly #onError: ErrorListener;
+  readonly #open = new Set<Service>();
+
+  constructor(gateway: Gateway, onError: ErrorListener) {
+    this.#gateway = gateway;
+    this.#onError = onError;
+  }
+
+  async offer(
+    method: 'serve' | 'work',
+    params: OfferOptions & { room: string; service: string },
+    handler: (stream: IncomingStream) => ReturnType<CallHandler>,
+  ): Promise<Service> {
+    const gateway = this.#gateway;
+    const running = new Map<IncomingStream, Promise<void>>();
+    const opened = deferred();
+    const closed = deferred();
+    let isWithdrawn = false;
+    let isOver = false;
+
+    // In a task of its own, so that a listener that throws cannot keep a caller waiting.
+    const report = (error: unknown) => queueMicrotask(() => this.#onError(error, { service: params.service }));
+    const idle = () => closed.promise.catch(ignore).then(() => Promise.all(running.values()));
+    const close = async ({ graceMs = GRACE_MS } = {}) => {
+      isWithdrawn = true;
+      gateway.cancel(id);
+      await settled(idle(), graceMs);
+      isOver = true;
+      for (const stream of running.keys()) stream.cancel('The service was closed');
+    };
+
+    // Calls keep coming until the gateway has answered the cancel, and each must be answered.
+    const id = gateway.start(method, params, 'endless', {
+      open: opened.resolve,
+      item(value) {
+        const stream = new IncomingStream(gateway, value);
+        if (isOver) return stream.cancel('The service was closed');
+        const answered = stream.answer(() => handler(stream), report);
+        running.set(
+          stream,
+          answered.then(() => void running.delete(stream)),
+        );
+      },
+      end() {
+        opened.resolve();
+        closed.resolve();
+      },
+      fail(error) {
+        opened.reject(error);
+        if (isWithdrawn || gateway.isClosed) closed.resolve();
+        else closed.reject(error);
+      },
+    });
+    const service: Service = { closed: closed.promise, close, [Symbol.asyncDispose]: () => close() };
+    const stopListening = onAbort(params.signal, (reason) => {
+      opened.reject(reason);
+      void close({ graceMs: 0 });
+    });
+    this.#open.add(service);
+    void idle().then(() => {
+      this.#open.delete(service);
+      stopListening();
+    });
+
+    await opened.promise;
+    closed.promise.catch((error) => error instanceof GatewayError || report(error));
+    return service;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#open].map((service) => service.close()));
+  }
+}

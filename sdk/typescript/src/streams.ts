@@ -1,0 +1,135 @@
+import type { Gateway, Lane } from './gateway.js';
+import { Inbox } from './inbox.js';
+import type { Abortable, Body, Content, Instance, Message } from './types.js';
+import { deferred, ignore, onAbort } from './waiting.js';
+import { decode, encodeBody, type Fields } from './wire.js';
+
+/** Values for one `for await` loop. They are kept until they are read. Leaving the loop closes the stream; aborting its signal makes it throw. */
+export interface Stream<T> extends AsyncIterableIterator<T>, AsyncDisposable {
+  next(): Promise<IteratorResult<T, undefined>>;
+  /** Ends the stream and its loop, and drops what was not read. A call is cancelled. */
+  close(): void;
+}
+
+/**
+ * The messages of a room. With a saved position, a message is confirmed when the next is asked for. So the one at which a loop ends by
+ * `throw`, `break` or `return` is delivered again, and an adapter that reads ahead, such as `Readable.from`, confirms too early.
+ */
+export interface Subscription extends Stream<Message> {
+  /** Confirms the messages that were read. Call it before leaving a loop whose last message is done. */
+  confirm(): void;
+}
+
+/** The parts of a reply. */
+export interface ReplyStream extends Stream<Content> {
+  /** The instance that has answered, once the reply is complete. */
+  readonly worker: Instance | undefined;
+}
+
+/** A call in which both sides talk. Read while you send: a worker whose parts are not read has to wait. */
+export interface Call extends ReplyStream {
+  /** Sends a part, and resolves when the worker has room for more. */
+  send(body: Body, options?: Abortable): Promise<void>;
+  /** Says that this side is done, after a last part if one is given. The reply stays readable. */
+  finish(body?: Body, options?: Abortable): Promise<void>;
+}
+
+/** A stream that the program has asked for. The interfaces above show what applies to each kind. */
+export class RequestedStream<T> implements Stream<T> {
+  worker: Instance | undefined;
+  readonly #gateway: Gateway;
+  readonly #inbox: Inbox<T>;
+  readonly #opened = deferred();
+  readonly #signal: AbortSignal | undefined;
+  #failure: { error: unknown } | undefined;
+  #stopListening = ignore;
+
+  constructor(gateway: Gateway, method: string, params: Abortable & Fields, lane: Lane) {
+    const inbox = new Inbox<T>(gateway, method === 'subscribe' && typeof params.saved === 'string');
+    this.#gateway = gateway;
+    this.#inbox = inbox;
+    this.#signal = params.signal;
+    const receiver = {
+      open: this.#opened.resolve,
+      item: inbox.item.bind(inbox),
+      end: (result: Fields) => {
+        this.worker = decode<{ worker?: Instance }>(result).worker;
+        this.#opened.resolve();
+        this.#stopListening();
+        inbox.end();
+      },
+      fail: (error: unknown) => {
+        this.#fail(error);
+        if (lane === 'endless' && gateway.isClosed) inbox.discard('ended');
+        else inbox.fail(error);
+      },
+    };
+    try {
+      inbox.id = gateway.start(method, params, lane, receiver);
+    } catch (error) {
+      receiver.fail(error);
+      return;
+    }
+    this.#stopListening = onAbort(params.signal, (error) => {
+      this.#fail(error);
+      inbox.discard({ error });
+      gateway.cancel(inbox.id);
+    });
+  }
+
+  /** Resolves when the stream is in effect. */
+  async opened(): Promise<this> {
+    await this.#opened.promise;
+    return this;
+  }
+
+  next(): Promise<IteratorResult<T, undefined>> {
+    // Nobody listens to the signal once the response has come, but items may be left.
+    return this.#signal?.aborted ? Promise.reject(this.#signal.reason) : this.#inbox.next();
+  }
+
+  async return(): Promise<IteratorResult<T, undefined>> {
+    this.close();
+    return { done: true, value: undefined };
+  }
+
+  confirm(): void {
+    this.#inbox.acknowledge();
+  }
+
+  send(body: Body, options?: Abortable): Promise<void> {
+    return this.#say('send', body, options);
+  }
+
+  finish(body?: Body, options?: Abortable): Promise<void> {
+    return this.#say('finish', body, options);
+  }
+
+  close(): void {
+    this.#stopListening();
+    this.#inbox.discard('ended');
+    this.#gateway.cancel(this.#inbox.id);
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.close();
+  }
+
+  async #say(method: string, body: Body | undefined, options: Abortable | undefined): Promise<void> {
+    try {
+      await this.#gateway.request(method, { ...options, stream: this.#inbox.id, ...encodeBody(body) }, 'part');
+    } catch (error) {
+      throw this.#failure ? this.#failure.error : error; // why the call has ended says more than that it is unknown now
+    }
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= { error };
+    this.#opened.reject(error);
+    this.#stopListening();
+  }
+}

@@ -1,0 +1,199 @@
+/** Lets a caller give up. What was waiting then rejects with the signal's reason; a write may still take effect. */
+export interface Abortable {
+  signal?: AbortSignal | undefined;
+}
+
+/** Something to send. A string is `text/plain`, and bytes are `application/octet-stream`. Received {@link Content} can be passed on as it is. */
+export type Body = string | Uint8Array | { type: string; text: string } | { type: string; data: Uint8Array };
+
+/** Something received. */
+export interface Content {
+  /** The media type. */
+  readonly type: string;
+  /** The bytes as UTF-8, with U+FFFD for those that are not. */
+  readonly text: string;
+  readonly data: Uint8Array;
+}
+
+export type Role = 'owner' | 'member';
+
+export interface RoomInfo {
+  readonly roomId: string;
+  readonly subject: string;
+  readonly role: Role;
+  readonly encrypted: boolean;
+  readonly history?: { readonly maxAgeMs: number; readonly maxBytes: number };
+}
+
+export interface Member {
+  readonly endpoint: string;
+  readonly role: Role;
+  /** The name that the member's inviter has signed. */
+  readonly name?: string;
+  readonly revoked?: boolean;
+}
+
+export interface Message extends Content {
+  readonly roomId: string;
+  readonly subject: string;
+  /** Stays the same if the message is delivered again. */
+  readonly id: string;
+  /** The endpoint that has signed the message; absent in a room without encryption. */
+  readonly sender?: string;
+  readonly senderName?: string;
+  /** Is true if this identity has sent the message. */
+  readonly mine: boolean;
+  readonly sentAt: Date;
+  /** Is true if the message is from before the subscription. */
+  readonly replay: boolean;
+  /** The place in the history. Messages that were sent together share it, and differ in `index`. */
+  readonly position?: number;
+  readonly index?: number;
+  /** Names this message in `after` and `before`. */
+  readonly cursor?: string;
+}
+
+export interface Receipt {
+  /** Is true if the history has the message, and false if it was only handed to the bus. */
+  readonly stored: boolean;
+  readonly position?: number;
+}
+
+/** Where reading begins. Give at most one of `from`, `after` and `agoMs`. */
+export interface StartOptions extends Abortable {
+  from?: 'now' | 'beginning' | undefined;
+  /** A message's cursor or position. */
+  after?: string | number | undefined;
+  agoMs?: number | undefined;
+  /** The name of a position that outlives the program. The other options apply only while nothing is saved. */
+  saved?: string | undefined;
+  /** Skips older messages. */
+  maxAgeMs?: number | undefined;
+}
+
+/** One run of a client in a room. */
+export interface Instance {
+  readonly id: string;
+  readonly endpoint: string;
+  readonly name?: string;
+  readonly mine: boolean;
+  readonly services: readonly {
+    readonly name: string;
+    readonly description: string;
+    readonly capacity: number;
+    readonly takesJobs: boolean;
+  }[];
+}
+
+export interface PresenceEvent {
+  readonly kind: 'came' | 'changed' | 'went';
+  readonly instance: Instance;
+}
+
+export interface CallOptions extends Abortable {
+  /** The time for the whole call, or 0 for no limit. By default 30 s for `request`, and no limit otherwise. */
+  timeoutMs?: number | undefined;
+  headers?: Readonly<Record<string, string>> | undefined;
+  /** The endpoints that may get the call. By default any member that offers the service may. */
+  workers?: readonly string[] | undefined;
+  /** Lets the call run again if its worker seems lost. */
+  idempotent?: boolean | undefined;
+}
+
+export interface Reply extends Content {
+  readonly worker: Instance;
+}
+
+export interface OfferOptions extends Abortable {
+  description?: string | undefined;
+  /** How many handlers run at once; 16 by default. */
+  concurrency?: number | undefined;
+  /** The endpoints that may use the service. By default all members may. */
+  allow?: readonly string[] | undefined;
+}
+
+export interface SubmitOptions extends Abortable {
+  /** Makes submitting repeatable: the same key gives the same job. */
+  key?: string | undefined;
+  leaseMs?: number | undefined;
+  attempts?: number | undefined;
+}
+
+/** A job as it was when it was looked up. */
+export interface Job {
+  readonly id: string;
+  readonly service: string;
+  readonly key?: string;
+  readonly state: 'waiting' | 'running' | 'done' | 'failed' | 'expired';
+  readonly attempts: number;
+  readonly maxAttempts: number;
+  readonly submittedAt: Date;
+  readonly submitter: string;
+  readonly submitterName?: string;
+  readonly worker?: string;
+  readonly workerName?: string;
+  /** The code with which the job has failed. */
+  readonly error?: string;
+  /** Waits for the result, and rejects with a `CallError` if the job fails. Giving up leaves the job alone. */
+  result(options?: Abortable & { timeoutMs?: number | undefined }): Promise<JobResult>;
+}
+
+export interface JobResult extends Content {
+  /** The endpoint that has signed the result. */
+  readonly worker: string;
+  readonly attempt: number;
+}
+
+/** A room that this identity is invited to, and has not joined. */
+export interface Invitation {
+  readonly roomId: string;
+  readonly subject: string;
+  readonly author?: string;
+  readonly members: readonly Member[];
+}
+
+/** What is known of a string for `unibus join`. */
+export interface InvitationString {
+  readonly id: string;
+  readonly state: 'open' | 'used' | 'expired' | 'revoked' | 'void';
+  readonly name?: string;
+  readonly roomId?: string;
+  readonly uses: number;
+  readonly expiresAt: Date;
+  readonly joined: readonly string[];
+}
+
+export interface InvitationStringOptions extends Abortable {
+  /** The subject or id of the room to let the newcomer into. */
+  room?: string | undefined;
+  uses?: number | undefined;
+  lifetimeMs?: number | undefined;
+  admin?: boolean | undefined;
+  urls?: readonly string[] | undefined;
+}
+
+export interface CreateRoomOptions extends Abortable {
+  /** Is true by default. */
+  encrypted?: boolean | undefined;
+  history?: boolean | { maxAgeMs?: number; maxBytes?: number } | undefined;
+  /** One's own name in the room. */
+  name?: string | undefined;
+}
+
+/** Something that has happened to the connection or a room. Later versions of unibus may add kinds. */
+export type BusEvent =
+  | { readonly kind: 'connected'; readonly server: string }
+  | { readonly kind: 'disconnected'; readonly reason: string }
+  | Readonly<{ roomId: string } & RoomEvent>;
+
+type RoomEvent =
+  | { kind: 'room-joined'; room: RoomInfo }
+  | { kind: 'room-left' | 'room-denied' | 'rekey-due' }
+  | { kind: 'room-broken'; error: Error & { code: string } }
+  | { kind: 'invitation'; invitation: Invitation }
+  | { kind: 'member-joined' | 'member-revoked'; member: Member }
+  | { kind: 'member-removed'; endpoint: string; author: string }
+  | { kind: 'loss'; cause: 'expired' | 'rolled-back' | 'too-slow'; frames: number; detail: string }
+  | { kind: 'missing'; sender: string; frames: number }
+  | { kind: 'refused'; reason: string; claimedSender?: string; detail: string }
+  | { kind: 'handler-failed'; detail: string };

@@ -1,0 +1,53 @@
+export interface Deferred<T> {
+  promise: Promise<T>;
+  resolve(value: T): void;
+  reject(reason: unknown): void;
+}
+
+/** Makes a promise that is settled from outside, and that nobody needs to await. */
+export function deferred<T = void>(): Deferred<T> {
+  let resolve!: Deferred<T>['resolve'];
+  let reject!: Deferred<T>['reject'];
+  const promise = new Promise<T>((...settlers) => {
+    [resolve, reject] = settlers;
+  });
+  promise.catch(ignore);
+  return { promise, resolve, reject };
+}
+
+/** Waits until a promise has settled either way, or the time is over. */
+export function settled(promise: Promise<unknown>, timeoutMs: number): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, Math.min(timeoutMs, 2 ** 31 - 1));
+    const done = () => {
+      clearTimeout(timer);
+      resolve();
+    };
+    promise.then(done, done);
+  });
+}
+
+const listeners = new WeakMap<AbortSignal, Set<(reason: unknown) => void>>();
+
+/**
+ * Calls a listener when a signal aborts, or at once if it has, and returns the function that stops listening.
+ * Each signal gets one real listener: Node.js warns of a leak at the eleventh, and a program may give one signal to all its requests.
+ */
+export function onAbort(signal: AbortSignal | undefined, listener: (reason: unknown) => void): () => void {
+  if (!signal) return ignore;
+  if (signal.aborted) {
+    listener(signal.reason);
+    return ignore;
+  }
+  const all = listeners.get(signal) ?? new Set();
+  if (!listeners.has(signal)) {
+    listeners.set(signal, all);
+    signal.addEventListener('abort', () => {
+      for (const each of all) each(signal.reason);
+    });
+  }
+  all.add(listener);
+  return () => all.delete(listener);
+}
+
+export function ignore(): void {}

@@ -1,0 +1,86 @@
+// Translates between the values of the gateway's protocol and those of this library.
+import { Buffer } from 'node:buffer';
+import { CallError, UnibusError } from './errors.js';
+import type { Body, Content } from './types.js';
+
+export type Fields = Record<string, unknown>;
+
+export interface WireError {
+  message: string;
+  data?: { code?: string; ran?: CallError['ran']; status?: number };
+}
+
+const utf8 = new TextEncoder();
+const received = new WeakSet<Error>();
+
+/** Gives params the protocol's names, and leaves out the signal. */
+export function encode(params: object): Fields {
+  const fields: Fields = {};
+  for (const [name, value] of Object.entries(params)) {
+    if (name === 'signal') continue;
+    fields[name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)] = name === 'history' && isObject(value) ? encode(value) : value;
+  }
+  return fields;
+}
+
+export function encodeBody(body: Body | undefined): Fields {
+  if (body === undefined) return {};
+  if (typeof body === 'string') return { text: body };
+  if (body instanceof Uint8Array) return { data: view(body).toString('base64url') };
+  if (typeof body?.type === 'string') {
+    if ('data' in body && body.data instanceof Uint8Array) return { type: body.type, ...encodeBody(body.data) };
+    if ('text' in body && typeof body.text === 'string') return { type: body.type, text: body.text };
+  }
+  throw new TypeError(
+    "A body is a string, a Uint8Array, { type, text } or { type, data }; for JSON, give { type: 'application/json', text }",
+  );
+}
+
+/** Gives fields their names in camel case, and makes times, errors and content what the types promise. */
+export function decode<T>(fields: Fields): T {
+  const result: Fields = {};
+  for (const [name, value] of Object.entries(fields)) {
+    result[name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase())] = decodeField(name, value);
+  }
+  const { text, data } = fields;
+  if (typeof text === 'string') return Object.assign(result, { data: utf8.encode(text) }) as T;
+  if (typeof data === 'string') return withBytes(result, new Uint8Array(Buffer.from(data, 'base64url'))) as T;
+  return result as T;
+}
+
+function decodeField(name: string, value: unknown): unknown {
+  if (Array.isArray(value)) return value.map((element) => decodeField(name, element));
+  if (typeof value === 'string' && name.endsWith('_at')) return new Date(value);
+  if (!isObject(value) || name === 'headers') return value;
+  return name === 'error' ? decodeError(value as unknown as WireError) : decode(value);
+}
+
+function withBytes(fields: Fields, data: Uint8Array): Omit<Content, 'type'> {
+  // Binary content is seldom read as text, so it is decoded on demand.
+  return {
+    ...fields,
+    data,
+    get text() {
+      return view(data).toString();
+    },
+  };
+}
+
+export function decodeError({ message, data: { code = 'internal', ran, status } = {} }: WireError): UnibusError {
+  const error = ran ? new CallError(code, message, { ran }) : new UnibusError(code, message);
+  received.add(error);
+  return status ? Object.assign(error, { status }) : error;
+}
+
+/** Tells an error that the gateway has sent from one that the program has made. */
+export function isReceived(error: unknown): error is UnibusError {
+  return error instanceof Error && received.has(error);
+}
+
+export function isObject(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null;
+}
+
+function view(bytes: Uint8Array): Buffer {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+}
