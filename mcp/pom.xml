@@ -24,5 +24,9 @@
       <groupId>io.unibus</groupId>
       <artifactId>unibus-gateway</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.util.List;
 import java.util.function.BiConsumer;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** A command that joins one room on the bus. */
@@ -25,8 +26,27 @@ public abstract class BusRoomCommand extends PeerCommand {
 
     /** Connects, and runs an action in the room. Closes the client afterwards. */
     protected final void inRoom(Identity identity, StderrNotices notices, BiConsumer<UnibusClient, BusRoom> action) {
-        try (UnibusClient bus = rekeys.applyTo(bus(identity, notices)).connect()) {
-            action.accept(bus, bus.room(roomName));
+        try (UnibusClient bus = connect(identity, notices)) {
+            action.accept(bus, roomIn(bus));
+        }
+    }
+
+    /** Returns a new client, which the caller closes. */
+    protected final UnibusClient connect(Identity identity, StderrNotices notices) {
+        return rekeys.applyTo(bus(identity, notices)).connect();
+    }
+
+    protected final BusRoom roomIn(UnibusClient bus) {
+        return bus.room(roomName);
+    }
+
+    /** Refuses a program that could not be started later. */
+    protected final void requireProgram(String name) {
+        if (ProcessTree.findProgram(name).isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "there is no program '" + name
+                            + "' that you may run; for a line of the shell, write -- sh -c 'LINE'");
         }
     }
 

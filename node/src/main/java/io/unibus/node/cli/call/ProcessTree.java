@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * environment. A shell process, the guard, ends them when the command exits, at {@link #close}, and when this JVM dies.
  * Thread-safe; closed by whoever started it.
  */
-final class ProcessTree implements AutoCloseable {
+public final class ProcessTree implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ProcessTree.class);
     /** Longer than the guard's own limit. */
     private static final Duration END_LIMIT = Duration.ofSeconds(8);
@@ -52,7 +52,7 @@ final class ProcessTree implements AutoCloseable {
      *
      * @param environment changes the variables that it inherits
      */
-    static ProcessTree start(List<String> words, Consumer<Map<String, String>> environment) throws IOException {
+    public static ProcessTree start(List<String> words, Consumer<Map<String, String>> environment) throws IOException {
         if (findProgram(words.get(0)).isEmpty()) { // setsid would start, and turn this into an exit code
             throw new NoSuchFileException(words.get(0), null, "there is no such program that you may run");
         }
@@ -102,7 +102,7 @@ final class ProcessTree implements AutoCloseable {
                 .findFirst();
     }
 
-    Process command() {
+    public Process command() {
         return command;
     }
 

@@ -120,12 +120,7 @@ public final class ServeCommand extends BusRoomCommand {
         if (http != null) {
             return new HttpBackend(http);
         }
-        if (ProcessTree.findProgram(command.get(0)).isEmpty()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "there is no program '" + command.get(0) + "' that you may run; for a line of the shell, write"
-                            + " -- sh -c 'LINE'");
-        }
+        requireProgram(command.get(0));
         return new CommandBackend(command);
     }
 

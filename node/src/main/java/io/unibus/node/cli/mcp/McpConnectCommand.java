@@ -5,7 +5,15 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.mcp.McpService;
 import io.unibus.mcp.RemoteServer;
+import io.unibus.mcp.stdio.StdioBridge;
 import io.unibus.node.cli.call.BusRoomCommand;
+import io.unibus.node.cli.options.ArgumentConverters;
+import io.unibus.node.cli.peer.StderrNotices;
+import io.unibus.node.cli.terminal.ExitHook;
+import io.unibus.node.cli.terminal.PipeWatcher;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,13 +42,40 @@ final class McpConnectCommand extends BusRoomCommand {
                     + " those that offered it first.")
     private List<String> workers = List.of();
 
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToHistoryAge.class,
+            description =
+                    "Over stdio, let a request wait this long for a node and a server with a free place. Default: 10s.")
+    private Duration patience = Duration.ofSeconds(10);
+
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
         overStdio(identity, new McpService(name, McpService.Form.STDIO));
     }
 
     private void overStdio(Identity identity, McpService service) {
-        inRoom(identity, notices(), (bus, room) -> serverIn(room, service).request());
+        StderrNotices notices = notices();
+        LateConnection connection =
+                new LateConnection(() -> connect(identity, notices), bus -> serverIn(roomIn(bus), service));
+        StdioBridge bridge =
+                new StdioBridge(connection, patience, new FileOutputStream(FileDescriptor.out), notices::tell);
+        Runnable end = () -> {
+            bridge.close();
+            connection.close();
+        };
+        try (PipeWatcher pipe = new PipeWatcher(bridge::close)) {
+            pipe.start();
+            ExitHook.during(
+                    () -> {
+                        bridge.run(System.in);
+                        return true;
+                    },
+                    end);
+        } finally {
+            end.run();
+        }
     }
 
     private RemoteServer serverIn(BusRoom room, McpService service) {

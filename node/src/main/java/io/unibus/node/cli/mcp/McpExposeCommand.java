@@ -8,6 +8,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.mcp.ExposedServer;
 import io.unibus.mcp.McpService;
+import io.unibus.mcp.stdio.StdioServer;
 import io.unibus.node.cli.call.BusRoomCommand;
 import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.peer.StderrNotices;
@@ -77,8 +78,11 @@ final class McpExposeCommand extends BusRoomCommand {
     }
 
     private ExposedServer stdioServer(ServiceOffer offer, StderrNotices notices) {
-        notices.tell(offer.name());
-        throw new ParameterException(spec.commandLine(), "cannot start " + command);
+        if (command.isEmpty()) {
+            throw new ParameterException(spec.commandLine(), "the server is missing: write its command after --");
+        }
+        requireProgram(command.get(0));
+        return new StdioServer(new ServerProgram(command), offer.concurrency(), notices::tell);
     }
 
     /** Serves until a signal comes or the room is lost, and closes the server. */

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Ends the processes of one command of `unibus serve`. It waits on a pipe from the JVM, so it also acts when that is killed.
+# Ends the processes of one command of `serve` or `mcp expose`. It waits on a pipe from the JVM, so it also acts when that is killed.
 # $1 is a variable that only these processes have in their environment. The first line of input is the command's pid, which
 # is also the id of its session. The second comes at the end, with the pids of the command and its descendants.
 trap '' HUP INT TERM

@@ -25,18 +25,18 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** A node with the room {@code team} of Alice and Bob, a client of each, and their commands. Closing it ends all of them. */
-final class ServiceScene implements AutoCloseable {
-    static final Duration SOON = Duration.ofSeconds(30);
+public final class ServiceScene implements AutoCloseable {
+    public static final Duration SOON = Duration.ofSeconds(30);
 
-    final BusRoom alice;
-    final BusRoom bob;
+    public final BusRoom alice;
+    public final BusRoom bob;
 
     private final Path directory;
     private final TestNode node;
     private final List<UnibusClient> clients = new ArrayList<>();
     private final List<Process> processes = new ArrayList<>();
 
-    ServiceScene(Path directory) {
+    public ServiceScene(Path directory) {
         this.directory = directory;
         this.node = TestNode.start(directory.resolve("data"), Map.of());
         UnibusClient owner = connect("alice");
@@ -57,12 +57,12 @@ final class ServiceScene implements AutoCloseable {
     }
 
     /** Runs a command in this process. */
-    CommandRun run(String person, String words) {
+    public CommandRun run(String person, String words) {
         return CommandRun.of(words(person, words));
     }
 
     /** Starts a command as a process. */
-    Process start(String person, String words, String... more) throws IOException {
+    public Process start(String person, String words, String... more) throws IOException {
         return startBy(List.of(), person, words, more);
     }
 
@@ -91,7 +91,7 @@ final class ServiceScene implements AutoCloseable {
                 (command + " --url " + node.http() + " --identity " + directory.resolve(person + ".seed")).split(" +"));
     }
 
-    static int exitCode(Process process) throws InterruptedException {
+    public static int exitCode(Process process) throws InterruptedException {
         assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS))
                 .as("has ended")
                 .isTrue();
@@ -103,7 +103,7 @@ final class ServiceScene implements AutoCloseable {
     }
 
     /** Waits until the processes whose pids a line has are gone, or zombies. */
-    static void awaitGone(String pids) throws InterruptedException {
+    public static void awaitGone(String pids) throws InterruptedException {
         assertThat(pids).matches("\\d+( \\d+)*");
         long deadline = System.nanoTime() + SOON.toNanos();
         for (String pid : pids.split(" ", -1)) {

@@ -1,0 +1,123 @@
+package io.unibus.mcp.stdio;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import io.unibus.gateway.json.Json;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * The fields of a JSON-RPC message that the bridge needs. The rest is checked but not built, so any size takes little memory.
+ *
+ * @param id {@link Json#NULL} if there is none
+ * @param method empty in a response
+ * @param requestId that of its params, or {@link Json#NULL}
+ */
+record Envelope(Kind kind, Json id, String method, Json requestId) {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CHARSET_DETECTION)
+            .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
+            .build();
+
+    enum Kind {
+        REQUEST,
+        NOTIFICATION,
+        RESULT,
+        ERROR,
+        NO_JSON_RPC,
+        NO_JSON
+    }
+
+    /** Reads a line. Of one that is no message, it keeps the id if it has come to that. */
+    static Envelope read(InputStream line) throws IOException {
+        Fields fields = new Fields();
+        try (JsonParser parser = JSON.createParser(line)) {
+            if (parser.nextToken() == JsonToken.START_OBJECT) {
+                fields.read(parser);
+            } else {
+                parser.skipChildren();
+            }
+            return fields.as(parser.nextToken() == null ? fields.kind() : Kind.NO_JSON);
+        } catch (JsonProcessingException e) {
+            return fields.as(Kind.NO_JSON);
+        }
+    }
+
+    boolean isMessage() {
+        return kind != Kind.NO_JSON && kind != Kind.NO_JSON_RPC;
+    }
+
+    boolean isRequest() {
+        return kind == Kind.REQUEST;
+    }
+
+    boolean isResponse() {
+        return kind == Kind.RESULT || kind == Kind.ERROR;
+    }
+
+    boolean isInitialize() {
+        return isRequest() && method.equals("initialize");
+    }
+
+    /** Returns whether it says that the request {@link #requestId} needs no response. */
+    boolean isCancellation() {
+        return method.equals("notifications/cancelled");
+    }
+
+    private static final class Fields {
+        private boolean hasVersion;
+        private Kind outcome = Kind.NO_JSON_RPC;
+        private Json id = Json.NULL;
+        private String method = "";
+        private Json requestId = Json.NULL;
+
+        void read(JsonParser parser) throws IOException {
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                boolean isText = parser.nextToken() == JsonToken.VALUE_STRING;
+                switch (name) {
+                    case "jsonrpc" -> hasVersion = isText && parser.getText().equals("2.0");
+                    case "id" -> id = id(parser);
+                    case "method" -> method = isText ? parser.getText() : "";
+                    case "params" -> readParams(parser);
+                    case "result" -> outcome = Kind.RESULT;
+                    case "error" -> outcome = parser.hasToken(JsonToken.VALUE_NULL) ? outcome : Kind.ERROR;
+                    default -> {}
+                }
+                parser.skipChildren();
+            }
+        }
+
+        private void readParams(JsonParser parser) throws IOException {
+            if (parser.hasToken(JsonToken.START_OBJECT)) {
+                for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                    parser.nextToken();
+                    requestId = name.equals("requestId") ? id(parser) : requestId;
+                    parser.skipChildren();
+                }
+            }
+        }
+
+        private static Json id(JsonParser parser) throws IOException {
+            if (parser.currentToken().isNumeric()) {
+                return new Json.Decimal(parser.getText());
+            }
+            return parser.hasToken(JsonToken.VALUE_STRING) ? Json.of(parser.getText()) : Json.NULL;
+        }
+
+        Kind kind() {
+            if (!hasVersion) {
+                return Kind.NO_JSON_RPC;
+            }
+            if (method.isEmpty()) {
+                return outcome;
+            }
+            return id.equals(Json.NULL) ? Kind.NOTIFICATION : Kind.REQUEST;
+        }
+
+        Envelope as(Kind kind) {
+            return new Envelope(kind, id, method, requestId);
+        }
+    }
+}

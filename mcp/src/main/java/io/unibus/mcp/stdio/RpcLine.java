@@ -1,0 +1,107 @@
+package io.unibus.mcp.stdio;
+
+import io.unibus.client.CallException;
+import io.unibus.gateway.json.Json;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+
+/** A line as it was written, with its envelope. Of one that is too large, only the envelope is kept. Immutable. */
+final class RpcLine {
+    static final int MOST_BYTES = 16 << 20;
+
+    private static final int PARSE_ERROR = -32700;
+    private static final int INVALID_REQUEST = -32600;
+    private static final int SERVER_ERROR = -32000;
+
+    private final Envelope envelope;
+    private final byte[] bytes;
+
+    private RpcLine(Envelope envelope, byte[] bytes) {
+        this.envelope = envelope;
+        this.bytes = bytes;
+    }
+
+    /** Reads the current line. */
+    static RpcLine read(LineStream line) throws IOException {
+        Copying copying = new Copying(line);
+        Envelope envelope = Envelope.read(copying);
+        return new RpcLine(envelope, copying.line());
+    }
+
+    Envelope envelope() {
+        return envelope;
+    }
+
+    boolean isTooLarge() {
+        return bytes.length == 0;
+    }
+
+    /** Returns its bytes with the line feed; not a copy. */
+    byte[] bytes() {
+        return bytes;
+    }
+
+    /** Returns the response that stands in for it, or answers it, if it is too large. */
+    byte[] tooLargeError() {
+        String what = envelope.isRequest() ? "request" : "response";
+        return error(
+                envelope.id(),
+                CallException.TOO_LARGE,
+                "the " + what + " has more than 16 MiB, which is the most for a message");
+    }
+
+    /** Returns the response to it if it is no message. */
+    byte[] malformedError() {
+        Json id = envelope.method().isEmpty()
+                ? Json.NULL
+                : envelope.id(); // else it may be the id of the server's request
+        return envelope.kind() == Envelope.Kind.NO_JSON
+                ? error(id, PARSE_ERROR, "parse-error", "the line is not JSON")
+                : error(id, INVALID_REQUEST, "invalid-request", "the line is not one message of JSON-RPC 2.0");
+    }
+
+    /** Returns the line of a response that the bridge gives in the place of the other side. */
+    static byte[] error(Json id, String code, String message) {
+        return error(id, SERVER_ERROR, code, message);
+    }
+
+    private static byte[] error(Json id, int number, String code, String message) {
+        Json error = Json.object()
+                .with("code", number)
+                .with("message", "unibus: " + message)
+                .with("data", Json.object().with("code", code));
+        Json response = Json.object().with("jsonrpc", "2.0").with("id", id).with("error", error);
+        return (response + "\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Keeps what the parser reads, up to the limit. */
+    private static final class Copying extends FilterInputStream {
+        private final ByteArrayOutputStream copy = new ByteArrayOutputStream();
+        private long total;
+
+        Copying(InputStream line) {
+            super(line);
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            int count = in.read(bytes, offset, length);
+            total += Math.max(0, count);
+            if (count > 0 && total <= MOST_BYTES) {
+                copy.write(bytes, offset, count);
+            }
+            return count;
+        }
+
+        byte[] line() {
+            if (total > MOST_BYTES) {
+                return new byte[0];
+            }
+            copy.write('\n');
+            return copy.toByteArray();
+        }
+    }
+}
