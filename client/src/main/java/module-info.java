@@ -12,6 +12,7 @@ module io.unibus.client {
     exports io.unibus.client.invitation;
     exports io.unibus.client.job;
     exports io.unibus.client.join;
+    exports io.unibus.client.reading;
 
     // It creates the class of a connection by its name.
     opens io.unibus.client.internal.bus to

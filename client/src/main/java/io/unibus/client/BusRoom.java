@@ -10,6 +10,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.client.job.JobQueue;
+import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * A room that this identity is a member of, for publishing and subscribing. Thread-safe; usable until its
@@ -94,6 +96,17 @@ public final class BusRoom {
      */
     public RoomSubscription subscribe(From from, Consumer<RoomMessage> handler) {
         return new RoomSubscription(room.subscribe(from.start(), message -> handler.accept(new RoomMessage(message))));
+    }
+
+    /**
+     * Subscribes like {@link #subscribe(From, Consumer)}, for a handler that passes messages on instead of waiting. A saved position
+     * moves only by {@link ManualSubscription#confirm}. A pause delays no other subscription, and keeps no message in memory.
+     *
+     * @param handler takes a message, and returns false to pause after it until {@link ManualSubscription#resume}
+     * @throws ProblemException {@code room-without-history}
+     */
+    public ManualSubscription subscribeManually(From from, Predicate<RoomMessage> handler) {
+        return room.subscribeManually(from.start(), message -> handler.test(new RoomMessage(message)));
     }
 
     /**

@@ -17,6 +17,16 @@ public final class MessageHistory implements Iterable<RoomMessage>, AutoCloseabl
         this.scan = scan;
     }
 
+    /** Returns the position after which, or within which, it begins. From the beginning, earlier ones have left the history. */
+    public long startPosition() {
+        return scan.start();
+    }
+
+    /** Returns the last position of the history at the time of the request; 0 if nothing was ever stored. */
+    public long endPosition() {
+        return scan.last();
+    }
+
     @Override
     public Iterator<RoomMessage> iterator() {
         return new Iterator<>() {

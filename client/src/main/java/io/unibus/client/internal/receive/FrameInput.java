@@ -7,8 +7,10 @@ import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.state.RoomMemory;
+import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.RoomId;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The receiving side of a lane, with or without history. Thread-safe: its work happens in the tasks of its inbox. */
 public interface FrameInput {
@@ -40,6 +42,13 @@ public interface FrameInput {
      * @throws ProblemException {@code room-without-history}
      */
     Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler);
+
+    /**
+     * Calls a handler with messages, beginning at a position, and pauses whenever it returns false.
+     *
+     * @throws ProblemException {@code room-without-history}
+     */
+    ManualSubscription subscribeManually(ReadStart start, Predicate<DecodedMessage> handler);
 
     /**
      * Returns the messages between a position and now.

@@ -12,6 +12,7 @@ import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.internal.state.PositionStore;
 import io.unibus.client.internal.state.RoomMarks;
+import io.unibus.client.reading.ManualSubscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Receives in a room with history. One {@link HistoryCursor} follows the end for all subscribers: it takes the frames that the
@@ -127,6 +129,7 @@ public final class HistoryInput implements FrameInput {
 
     private void deliver(HistoryCursor cursor, List<DecodedMessage> messages) {
         List<MessageSubscriber> subscribers = parts.dispatcher().subscribers();
+        subscribers.forEach(subscriber -> subscriber.passing(cursor.anchor()));
         isWithinFrame = true;
         if (parts.dispatcher().deliver(messages, subscribers)) {
             subscribers.forEach(subscriber -> subscriber.advanceTo(MessagePosition.endOf(cursor.position())));
@@ -195,7 +198,35 @@ public final class HistoryInput implements FrameInput {
     @Override
     public Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler) {
         Optional<PositionStore> saved = openSaved(start);
-        MessageSubscriber subscriber = new MessageSubscriber(handler, start.maxAge(), saved, parts.runtime());
+        MessageSubscriber subscriber = MessageSubscriber.automatic(handler, start.maxAge(), saved, parts.runtime());
+        begin(subscriber, start, saved);
+        return () -> close(subscriber);
+    }
+
+    @Override
+    public ManualSubscription subscribeManually(ReadStart start, Predicate<DecodedMessage> handler) {
+        Optional<PositionStore> saved = openSaved(start);
+        MessageSubscriber subscriber = MessageSubscriber.manual(handler, start.maxAge(), saved, parts.runtime());
+        begin(subscriber, start, saved);
+        return new ManualSubscription() {
+            @Override
+            public void resume() {
+                parts.inbox().add(() -> HistoryInput.this.resume(subscriber));
+            }
+
+            @Override
+            public void confirm(long count) {
+                subscriber.confirm(count);
+            }
+
+            @Override
+            public void close() {
+                HistoryInput.this.close(subscriber);
+            }
+        };
+    }
+
+    private void begin(MessageSubscriber subscriber, ReadStart start, Optional<PositionStore> saved) {
         try {
             CatchUp catchUp = new CatchUp(subscriber, new ReaderOrigin(context, start, saved, parts));
             unreleased.add(subscriber);
@@ -204,11 +235,21 @@ public final class HistoryInput implements FrameInput {
             subscriber.release();
             throw e;
         }
-        return () -> {
-            if (subscriber.close()) {
-                parts.inbox().addCleanup(() -> release(subscriber));
-            }
-        };
+    }
+
+    /** Has a paused subscriber catch up like a new one. */
+    private void resume(MessageSubscriber subscriber) {
+        subscriber.resume().ifPresent(reached -> {
+            parts.dispatcher().subscribers().remove(subscriber);
+            CatchUp catchUp = new CatchUp(subscriber, new ReaderOrigin(context, reached, subscriber.anchor(), parts));
+            parts.inbox().add(ClientFailures.despiteRefusals(catchUp::run));
+        });
+    }
+
+    private void close(MessageSubscriber subscriber) {
+        if (subscriber.close()) {
+            parts.inbox().addCleanup(() -> release(subscriber));
+        }
     }
 
     private Optional<PositionStore> openSaved(ReadStart start) {
@@ -258,7 +299,9 @@ public final class HistoryInput implements FrameInput {
         }
 
         private boolean isOver() {
-            return subscriber.isClosed() || parts.dispatcher().isStopped();
+            return subscriber.isClosed()
+                    || subscriber.isPaused()
+                    || parts.dispatcher().isStopped();
         }
 
         private HistoryCursor verifiedStart() {
@@ -282,6 +325,7 @@ public final class HistoryInput implements FrameInput {
             for (boolean hasMore = true; hasMore && !isOver(); ) {
                 Optional<List<DecodedMessage>> frame = cursor.next(until);
                 hasMore = frame.isPresent();
+                subscriber.passing(cursor.anchor());
                 if (parts.dispatcher().deliver(frame.orElse(List.of()), List.of(subscriber))) {
                     subscriber.advanceTo(MessagePosition.endOf(cursor.position()));
                 }

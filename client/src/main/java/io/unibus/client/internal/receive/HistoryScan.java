@@ -53,6 +53,14 @@ public final class HistoryScan implements AutoCloseable {
         this.isRoomClosed = isRoomClosed;
     }
 
+    public long start() {
+        return after.position();
+    }
+
+    public long last() {
+        return last;
+    }
+
     /**
      * Returns the next message; empty after the last one.
      *

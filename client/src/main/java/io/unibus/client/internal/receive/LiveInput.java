@@ -8,6 +8,7 @@ import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.codec.FramePlace;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.state.RoomMarks;
+import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.FrameRefusedException;
 import java.time.Duration;
@@ -102,7 +103,7 @@ public final class LiveInput implements FrameInput {
             throw withoutHistory();
         }
         MessageSubscriber subscriber =
-                new MessageSubscriber(handler, start.maxAge(), Optional.empty(), parts.runtime());
+                MessageSubscriber.automatic(handler, start.maxAge(), Optional.empty(), parts.runtime());
         wasSubscribed.set(true);
         parts.dispatcher().subscribers().add(subscriber);
         return () -> {
@@ -110,6 +111,11 @@ public final class LiveInput implements FrameInput {
                 parts.dispatcher().subscribers().remove(subscriber);
             }
         };
+    }
+
+    @Override
+    public ManualSubscription subscribeManually(ReadStart start, Predicate<DecodedMessage> handler) {
+        throw withoutHistory();
     }
 
     @Override

@@ -51,7 +51,7 @@ public final class MessageDispatcher {
                     ? MessagePosition.endOf(message.position().position())
                     : message.position();
             for (MessageSubscriber subscriber : receivers) {
-                if (!handle(subscriber, message)) {
+                if (!handle(subscriber, message, position)) {
                     return false;
                 }
                 subscriber.advanceTo(position);
@@ -60,10 +60,11 @@ public final class MessageDispatcher {
         return true;
     }
 
-    private boolean handle(MessageSubscriber subscriber, DecodedMessage message) {
+    private boolean handle(MessageSubscriber subscriber, DecodedMessage message, MessagePosition position) {
         running.incrementAndGet();
         try {
-            return !isStopped() && (!subscriber.wants(message) || call(() -> subscriber.call(message)) || !isStopped());
+            return !isStopped()
+                    && (!subscriber.wants(message) || call(() -> subscriber.call(message, position)) || !isStopped());
         } finally {
             running.decrementAndGet();
         }

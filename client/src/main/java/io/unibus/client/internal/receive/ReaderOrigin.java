@@ -5,6 +5,7 @@ import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.state.MessagePosition;
 import io.unibus.client.internal.state.PositionStore;
 import io.unibus.client.internal.state.RoomMarks;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -33,6 +34,22 @@ final class ReaderOrigin {
         this.anchor = saved.flatMap(PositionStore::anchor).flatMap(FrameAnchor::decode);
         this.after = saved.flatMap(PositionStore::read);
         this.wasSaved = after.isPresent();
+    }
+
+    /** Creates the origin of a reader that has paused after a position. */
+    ReaderOrigin(
+            HistoryCursor.Context context,
+            MessagePosition reached,
+            Optional<FrameAnchor> anchor,
+            FrameInput.Parts parts) {
+        this.context = context;
+        this.start = new ReadStart(ReadStart.Kind.AFTER, reached, Duration.ZERO, Optional.empty(), Optional.empty());
+        this.saved = Optional.empty();
+        this.calledAt = parts.runtime().instant();
+        this.marks = Optional.empty();
+        this.anchor = anchor;
+        this.after = Optional.of(reached);
+        this.wasSaved = true;
     }
 
     /**

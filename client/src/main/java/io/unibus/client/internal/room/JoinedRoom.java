@@ -18,6 +18,7 @@ import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.job.RoomJobs;
 import io.unibus.client.internal.receive.ReadStart;
 import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
@@ -31,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -184,6 +186,12 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     public Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler) {
         members.ifPresent(MemberKeeper::takePart);
         return messages.input().subscribe(start, handler);
+    }
+
+    /** Subscribes like {@link #subscribe}, with a handler that may pause. */
+    public ManualSubscription subscribeManually(ReadStart start, Predicate<DecodedMessage> handler) {
+        members.ifPresent(MemberKeeper::takePart);
+        return messages.input().subscribeManually(start, handler);
     }
 
     /** Waits until the bus has granted the room, for some seconds at most. */
