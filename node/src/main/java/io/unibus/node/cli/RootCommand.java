@@ -17,6 +17,7 @@ import io.unibus.node.cli.call.CallCommand;
 import io.unibus.node.cli.call.JobCommand;
 import io.unibus.node.cli.call.ServeCommand;
 import io.unibus.node.cli.call.WhoCommand;
+import io.unibus.node.cli.gateway.GatewayCommand;
 import io.unibus.node.cli.invite.InviteCommand;
 import io.unibus.node.cli.invite.JoinCommand;
 import io.unibus.node.cli.mcp.McpCommand;
@@ -87,6 +88,7 @@ final class RootCommand extends BaseCommand {
             CallCommand.class,
             WhoCommand.class,
             JobCommand.class,
+            GatewayCommand.class,
             McpCommand.class,
             SnapshotCommand.class,
             MigrateCommand.class,

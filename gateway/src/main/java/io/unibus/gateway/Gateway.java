@@ -1,0 +1,186 @@
+package io.unibus.gateway;
+
+import io.unibus.client.ClientListener;
+import io.unibus.client.UnibusClient;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * One client of the bus, whose operations programs use in {@linkplain GatewaySession sessions}. Thread-safe; closed by its
+ * creator, which takes at most 12 s.
+ */
+public final class Gateway implements AutoCloseable {
+    static final System.Logger LOG = System.getLogger(Gateway.class.getName());
+
+    /** The number of short operations that run at once. */
+    private static final int WORKERS = 32;
+
+    private static final Duration IDLE_THREAD_LIFE = Duration.ofSeconds(30);
+
+    /** The time that accepted requests get at the end, before the client is closed. */
+    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
+
+    private final String version;
+    private final GatewayLimits limits = new GatewayLimits();
+    private final ClientEvents events = new ClientEvents();
+    private final RoomNames rooms = new RoomNames();
+    private final ThreadPoolExecutor threads = pool(0, Integer.MAX_VALUE, new SynchronousQueue<>());
+    private final ThreadPoolExecutor workers = pool(WORKERS, WORKERS, new LinkedBlockingQueue<>());
+    private final Lanes lanes = new Lanes(threads);
+    private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
+    private final Set<String> savedPositions = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private final Object closing = new Object();
+    private volatile boolean isClosed;
+
+    private Gateway(String version) {
+        this.version = version;
+    }
+
+    /**
+     * Returns a gateway that connects in the background. Requests wait for that, and fail as it fails.
+     *
+     * @param connect returns a connected client with this listener
+     */
+    public static Gateway start(String version, Function<ClientListener, UnibusClient> connect) {
+        Gateway gateway = new Gateway(version);
+        Runnable unused = gateway.events.watch(gateway.rooms);
+        gateway.threads.execute(() -> gateway.run(connect));
+        return gateway;
+    }
+
+    /** Returns a pool whose threads end by themselves, so that a task that comes after the end still frees what it holds. */
+    private static ThreadPoolExecutor pool(int core, int most, BlockingQueue<Runnable> queue) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(core, most, IDLE_THREAD_LIFE.toSeconds(), TimeUnit.SECONDS, queue, task -> {
+                    Thread thread = new Thread(task, "gateway-worker");
+                    thread.setDaemon(true);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    private void run(Function<ClientListener, UnibusClient> connect) {
+        try (UnibusClient connected = connect.apply(events)) {
+            connected.onRoom(events::onRoom);
+            if (client.complete(connected)) {
+                connected.run();
+            }
+            ended.complete(true);
+        } catch (RuntimeException | Error e) {
+            client.completeExceptionally(e);
+            if (ended.completeExceptionally(e)) {
+                GatewayException reason = GatewayException.of(e);
+                sessions.forEach(session -> session.failAll(reason));
+            }
+        }
+    }
+
+    /** Waits until the client is connected, or throws why it is not. */
+    public void awaitConnection() {
+        UnibusClient unused = join(client);
+    }
+
+    /** Waits until the gateway is closed, or throws why its client has ended, as when the identity is revoked. */
+    public void awaitEnd() {
+        boolean unused = join(ended);
+    }
+
+    private static <T> T join(CompletableFuture<T> event) {
+        try {
+            return event.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+
+    /** Opens a session, which its creator closes. */
+    public GatewaySession open(Outlet outlet) {
+        GatewaySession session = new GatewaySession(this, outlet);
+        sessions.add(session);
+        return session;
+    }
+
+    void closed(GatewaySession session) {
+        sessions.remove(session);
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Returns the client once it is connected, or throws why it is not, or no longer. */
+    UnibusClient client() {
+        if (ended.isCompletedExceptionally()) {
+            awaitEnd();
+        }
+        return join(client);
+    }
+
+    String version() {
+        return version;
+    }
+
+    GatewayLimits limits() {
+        return limits;
+    }
+
+    ClientEvents events() {
+        return events;
+    }
+
+    RoomNames rooms() {
+        return rooms;
+    }
+
+    /** Returns the executor for tasks that may wait for long, which makes as many threads as it needs. */
+    Executor threads() {
+        return threads;
+    }
+
+    Executor workers() {
+        return workers;
+    }
+
+    Lanes lanes() {
+        return lanes;
+    }
+
+    /** Returns the saved positions that subscriptions use. The client keeps only other clients from using them too. */
+    Set<String> savedPositions() {
+        return savedPositions;
+    }
+
+    /** Ends streams and waits at once, gives the other requests some seconds, and closes the client, which sends what it has. */
+    @Override
+    public void close() {
+        synchronized (closing) {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+            sessions.forEach(GatewaySession::endWaiting);
+            long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
+            sessions.forEach(session -> session.awaitTasks(deadline));
+            ended.complete(true);
+            if (!client.completeExceptionally(GatewayException.closed()) && !client.isCompletedExceptionally()) {
+                client.join().close();
+            }
+            sessions.forEach(GatewaySession::close);
+            threads.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+            workers.setKeepAliveTime(1, TimeUnit.MILLISECONDS);
+        }
+    }
+}

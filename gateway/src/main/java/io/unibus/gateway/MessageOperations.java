@@ -1,0 +1,88 @@
+package io.unibus.gateway;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.From;
+import io.unibus.client.MessageHistory;
+import io.unibus.client.Receipt;
+import io.unibus.client.RoomMessage;
+import io.unibus.client.RoomSubscription;
+import io.unibus.client.reading.ManualSubscription;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.protocol.RoomId;
+import java.util.Set;
+
+/** The methods for the messages of a room. No subscription ever blocks the room's thread, which all of them share. */
+final class MessageOperations {
+    private MessageOperations() {}
+
+    static void publish(OpenRequest request, JsonMap params) {
+        Content content = Content.required(params);
+        request.answerWith(request.room(params).publish(content.type(), content.bytes()), MessageOperations::receipt);
+    }
+
+    private static JsonMap receipt(Receipt receipt) {
+        JsonMap fields = Json.object().with("stored", receipt.isStored());
+        return receipt.isStored() ? fields.with("position", receipt.position().getAsLong()) : fields;
+    }
+
+    static void subscribe(OpenRequest request, JsonMap params) {
+        From start = Params.start(params, From.now());
+        BusRoom room = request.roomUntilItEnds(params);
+        if (room.info().policy().history().isPresent()) {
+            params.text("saved").ifPresent(name -> reserve(request, room, name));
+            ManualSubscription subscription = room.subscribeManually(
+                    start, message -> request.items().offer(JsonViews.message(room.subject(), message)));
+            request.onEnd(subscription::close);
+            request.items().connect(subscription::confirm, subscription::resume);
+        } else {
+            failWhenOverrun(request, room.id());
+            RoomSubscription subscription = room.subscribe(
+                    start, message -> request.items().offerOrFail(JsonViews.message(room.subject(), message)));
+            request.onEnd(subscription::close);
+        }
+        request.items().open();
+    }
+
+    private static void reserve(OpenRequest request, BusRoom room, String name) {
+        Set<String> used = request.gateway().savedPositions();
+        String key = room.id() + " " + name;
+        if (!used.add(key)) {
+            throw new GatewayException(
+                    "state-in-use",
+                    "another subscription uses the saved position " + name + ": cancel it, or choose another name");
+        }
+        request.onEnd(() -> used.remove(key));
+    }
+
+    private static void failWhenOverrun(OpenRequest request, RoomId watched) {
+        request.watch(new ClientEvents.Watcher() {
+            @Override
+            public void overrun(RoomId room) {
+                if (room.equals(watched)) {
+                    request.fail(ItemWindow.tooSlow());
+                }
+            }
+        });
+    }
+
+    static void history(OpenRequest request, JsonMap params) {
+        From start = Params.start(params, From.beginning());
+        long left = Params.count(params, "limit", Integer.MAX_VALUE)
+                .map(Integer::longValue)
+                .orElse(Long.MAX_VALUE);
+        BusRoom room = request.room(params);
+        try (MessageHistory history = room.history(start)) {
+            request.items().open();
+            for (RoomMessage message : history) {
+                if (!request.items().put(JsonViews.message(room.subject(), message)) || --left == 0) {
+                    break;
+                }
+            }
+            request.succeed(Json.object());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw GatewayException.closed();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.unibus.gateway;
+
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+
+/**
+ * Takes what a {@link GatewaySession} says to its program. Called on any thread, possibly with a lock, and for one request in
+ * order. No method may block.
+ */
+public interface Outlet {
+    /** Tells that a stream is in effect. */
+    void open(Json stream);
+
+    /** Passes the next value of a stream. */
+    void item(Json stream, long seq, JsonMap value);
+
+    /** Ends a request that has succeeded. */
+    void result(Json id, JsonMap result);
+
+    /** Ends a request that has failed. */
+    void error(Json id, GatewayException error);
+
+    /** Tells that the caller of an incoming call sends no more. */
+    default void end(Json stream) {}
+
+    /** Tells that an incoming call or job is over without the program's doing. */
+    default void cancelled(Json stream, GatewayException error) {}
+
+    /** Returns whether so much waits to be written that items and new work must wait for {@link GatewaySession#resume}. */
+    default boolean isCongested() {
+        return false;
+    }
+}

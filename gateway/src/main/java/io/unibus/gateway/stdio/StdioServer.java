@@ -1,0 +1,166 @@
+package io.unibus.gateway.stdio;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.unibus.gateway.Gateway;
+import io.unibus.gateway.GatewayException;
+import io.unibus.gateway.GatewayLimits;
+import io.unibus.gateway.GatewaySession;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.LineInput;
+import io.unibus.gateway.json.MalformedJsonException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Serves one program through its pipes. One thread reads, and waits for nothing but the next line; another one writes.
+ * Thread-safe. Its creator closes it, and with it the gateway.
+ */
+public final class StdioServer implements AutoCloseable {
+    private static final int MOST_ID_CHARACTERS = 256;
+    private static final int ID_SEARCH_BYTES = 256;
+    private static final Pattern LEADING_ID = Pattern.compile(
+            "\\s*\\{(?:\\s*\"(?:jsonrpc|method)\"\\s*:\\s*\"[^\"]*\"\\s*,)*\\s*\"id\"\\s*:\\s*(0|-?[1-9][0-9]*|\"[\\w .:-]*\")\\s*,");
+
+    /** The time that a program gets to read the last answers. */
+    private static final Duration WRITE_LIMIT = Duration.ofSeconds(2);
+
+    private final Gateway gateway;
+    private final LineInput input;
+    private final LineOutlet outlet;
+    private final GatewaySession session;
+    private final CountDownLatch pipeEnded = new CountDownLatch(1);
+    private final CountDownLatch written = new CountDownLatch(1);
+
+    public StdioServer(Gateway gateway, InputStream input, OutputStream output) {
+        this.gateway = gateway;
+        this.input = new LineInput(input, GatewayLimits.LINE_BYTES);
+        this.outlet = new LineOutlet(output);
+        this.session = gateway.open(outlet);
+    }
+
+    /** Serves until the input ends or the output fails, and closes this server. */
+    public void run() {
+        start("gateway-reader", this::read);
+        start("gateway-writer", this::write);
+        try {
+            pipeEnded.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            close();
+        }
+    }
+
+    /** Starts a daemon, since nothing but the other process can end a read or write of a pipe. */
+    private static void start(String name, Runnable task) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void read() {
+        try {
+            for (Optional<LineInput.Line> line = input.next(); line.isPresent(); line = input.next()) {
+                handle(line.get());
+                outlet.awaitFewLines();
+            }
+        } catch (IOException | InterruptedException e) {
+            // The program is gone, as at the end of the input.
+        } finally {
+            pipeEnded.countDown();
+        }
+    }
+
+    private void write() {
+        try {
+            outlet.write(session::resume);
+        } catch (IOException | InterruptedException e) {
+            // The program is gone.
+        } finally {
+            written.countDown();
+            pipeEnded.countDown();
+        }
+    }
+
+    private void handle(LineInput.Line line) {
+        if (line.isTooLong()) {
+            refuse(
+                    line,
+                    "line-too-long",
+                    "a line has at most " + GatewayLimits.LINE_BYTES + " bytes: send large content as parts of a call");
+            return;
+        }
+        Json parsed;
+        try {
+            parsed = Json.parse(line.bytes());
+        } catch (MalformedJsonException e) {
+            refuse(line, "parse-error", e.getMessage());
+            return;
+        }
+        if (parsed instanceof JsonMap message) {
+            handle(message, line.bytes().length);
+        } else {
+            refuse(line, "invalid-request", "a line has one JSON object; there are no batches");
+        }
+    }
+
+    /** Refuses a line that cannot be read, with its id if it begins with one, so that its sender does not wait for ever. */
+    private void refuse(LineInput.Line line, String code, String message) {
+        Matcher id = LEADING_ID.matcher(
+                new String(line.bytes(), 0, Math.min(line.bytes().length, ID_SEARCH_BYTES), ISO_8859_1));
+        outlet.error(id.lookingAt() ? Json.parse(id.group(1)) : Json.NULL, new GatewayException(code, message));
+    }
+
+    private void handle(JsonMap message, int bytes) {
+        Optional<Json> id = message.get("id").filter(given -> !given.equals(Json.NULL));
+        Json params =
+                message.get("params").filter(given -> !given.equals(Json.NULL)).orElse(Json.object());
+        if (!id.map(StdioServer::isValidId).orElse(true)) {
+            outlet.error(
+                    Json.NULL,
+                    new GatewayException(
+                            "invalid-request",
+                            "an id is an integer, or a string of at most " + MOST_ID_CHARACTERS
+                                    + " characters that does not begin with @"));
+        } else if (!(message.get("method").orElse(Json.NULL) instanceof Json.Text method)
+                || !message.get("jsonrpc").equals(Optional.of(Json.of("2.0")))
+                || !(params instanceof JsonMap named)) {
+            outlet.error(
+                    id.orElse(Json.NULL),
+                    new GatewayException(
+                            "invalid-request",
+                            "a request has \"jsonrpc\":\"2.0\", a method, and its params in an object"));
+        } else if (id.isPresent()) {
+            session.request(id.get(), method.value(), named, bytes);
+        } else {
+            session.notify(method.value(), named, bytes);
+        }
+    }
+
+    private static boolean isValidId(Json id) {
+        return id instanceof Json.Text text
+                ? text.value().length() <= MOST_ID_CHARACTERS && !text.value().startsWith("@")
+                : id instanceof Json.Decimal number && number.asLong().isPresent();
+    }
+
+    /** Closes the gateway, and writes the last answers. */
+    @Override
+    public void close() {
+        gateway.close();
+        outlet.finish();
+        try {
+            boolean unused = written.await(WRITE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

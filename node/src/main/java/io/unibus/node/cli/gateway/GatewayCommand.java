@@ -1,0 +1,109 @@
+package io.unibus.node.cli.gateway;
+
+import io.unibus.client.ClientListener;
+import io.unibus.client.UnibusClient;
+import io.unibus.gateway.Gateway;
+import io.unibus.gateway.GatewayException;
+import io.unibus.gateway.stdio.StdioServer;
+import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.options.PeerOptions;
+import io.unibus.node.cli.peer.RekeyOption;
+import io.unibus.node.cli.terminal.ExitHook;
+import io.unibus.node.config.ConfigurationException;
+import io.unibus.node.host.FatalException;
+import io.unibus.node.host.Version;
+import io.unibus.protocol.MalformedException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+
+/** {@code unibus gateway}: offers the client's operations to a local program. */
+@Command(
+        name = "gateway",
+        description = {
+            "Let a program in any language use rooms, calls and jobs as one identity.",
+            "",
+            "The packages for Python and TypeScript start it by themselves."
+        },
+        footer = {"", "Examples:", "  unibus gateway --stdio --profile bot"})
+public final class GatewayCommand extends BaseCommand {
+    @Option(names = "--stdio", description = "Speak JSON-RPC on standard input and output, until the input ends.")
+    private boolean stdio;
+
+    @Mixin
+    private final PeerOptions options = new PeerOptions();
+
+    @Mixin
+    private final RekeyOption rekeys = new RekeyOption();
+
+    @Override
+    public void run() {
+        if (!stdio) {
+            throw new ParameterException(spec.commandLine(), "say how the program reaches the gateway: give --stdio");
+        }
+        serveStdio();
+    }
+
+    private UnibusClient connect(ClientListener listener) {
+        return rekeys.applyTo(options.resolve().bus()).listener(listener).connect();
+    }
+
+    /** Connects, and gives a code to what is wrong with the options, since the program reads it as the answer to its request. */
+    private UnibusClient connectForProgram(ClientListener listener) {
+        try {
+            return connect(listener);
+        } catch (ParameterException | FatalException | ConfigurationException | MalformedException e) {
+            GatewayException coded = new GatewayException(
+                    options.hasIdentity() ? "bad-options" : "no-identity", String.valueOf(e.getMessage()));
+            coded.addSuppressed(e);
+            throw coded;
+        }
+    }
+
+    private void serveStdio() {
+        PrintStream protocol = System.out;
+        System.setOut(System.err); // whatever a library prints must not get between the lines
+        try (Gateway gateway = Gateway.start(Version.current(), this::connectForProgram)) {
+            StdioServer server = new StdioServer(gateway, System.in, new FailingOutput(protocol));
+            ExitHook.during(
+                    () -> {
+                        server.run();
+                        return true;
+                    },
+                    server::close);
+            gateway.awaitEnd();
+        } catch (GatewayException e) {
+            throw e.getSuppressed().length > 0 && e.getSuppressed()[0] instanceof RuntimeException original
+                    ? original
+                    : e;
+        } finally {
+            System.setOut(protocol);
+        }
+    }
+
+    /** Throws the failure that a {@link PrintStream} only remembers. */
+    private static final class FailingOutput extends OutputStream {
+        private final PrintStream output;
+
+        FailingOutput(PrintStream output) {
+            this.output = output;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            output.write(bytes, offset, length);
+            if (output.checkError()) { // which flushes
+                throw new IOException("standard output is closed");
+            }
+        }
+    }
+}
