@@ -1,0 +1,255 @@
+"""JSON-RPC with the gateway. Everything here runs on one event loop, except `Gateway.abandon`."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import copy
+import itertools
+import json
+import logging
+from collections import deque
+from collections.abc import Callable, Sequence
+
+from ._errors import GatewayError, UnibusError, error_of
+from ._process import GatewayProcess
+from ._wire import Json
+
+_log = logging.getLogger("unibus")
+_encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
+
+_PROTOCOL = 1
+_LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work"})
+_STREAMS = _LISTENERS | {"history", "call"}
+_PARTS = frozenset({"send", "finish"})
+
+
+class Exchange:
+    """The state of one request, or of one incoming call or job."""
+
+    def __init__(self, id: int | str, method: str = "", line: bytes = b"") -> None:
+        self.id = id
+        self.method = method
+        self.unwritten = line
+        self.size = len(line)
+        self.opened = False
+        self.cancelled = False
+        self.items: deque[Json] = deque()
+        self.result: Json | None = None
+        self.error: UnibusError | None = None
+        self.on_item: Callable[[Json], None] = self.items.append
+        self.on_error: Callable[[UnibusError], object] | None = None
+        self._changed = asyncio.Event()
+
+    @property
+    def ended(self) -> bool:
+        return self.result is not None or self.error is not None
+
+    def wake(self) -> None:
+        self._changed.set()
+
+    def fail(self, error: UnibusError) -> None:
+        self.error = error
+        self.wake()
+        if self.on_error:
+            self.on_error(error)
+
+    def check(self) -> None:
+        if self.error:
+            raise copy.copy(self.error)  # each waiter gets its own traceback
+
+    async def until(self, condition: Callable[[], object] = lambda: False) -> None:
+        """Waits for the condition, or for the end."""
+        while not (self.ended or condition()):
+            self._changed.clear()
+            await self._changed.wait()
+
+    async def until_open(self) -> None:
+        await self.until(lambda: self.opened)
+        if not self.opened:
+            self.check()
+
+
+class Gateway:
+    """One gateway process and its open exchanges.
+
+    Its output is always read, since the gateway sends only a window ahead of the acknowledgements. Requests wait here, in order, while the
+    gateway has as many as it takes. They also wait while an earlier listener is not yet in effect, so that it sees what they cause.
+    """
+
+    def __init__(self) -> None:
+        self._loop = asyncio.get_running_loop()
+        self._process = GatewayProcess(self._receive, self._on_end)
+        self._ids = itertools.count(1)
+        self._open: dict[int | str, Exchange] = {}
+        self._incoming: dict[int | str, Exchange] = {}
+        self._opening: set[int | str] = set()
+        self._abandoned: deque[Exchange] = deque()
+        # Three queues, so that a call that waits for a free stream holds up nothing else, and nothing holds up the parts that end calls.
+        self._parts: deque[Exchange] = deque()
+        self._requests: deque[Exchange] = deque()
+        self._calls: deque[Exchange] = deque()
+        self._open_bytes = 0
+        self._open_streams = 0
+        self._limits = {"line_bytes": 1024, "requests": 4, "request_bytes": 4096, "streams": 0}  # enough for hello
+        self._failure: GatewayError | None = None
+        self._ended = asyncio.Event()
+
+    async def start(self, command: Sequence[str]) -> Json:
+        """Starts the process, and returns its answer to ``hello``."""
+        await self._process.start(command)
+        hello = await self.request("hello", {})
+        if hello["protocol"] != _PROTOCOL:
+            raise GatewayError("gateway-version", f"unibus {hello['version']} speaks another protocol: install the package of that release")
+        self._limits = hello["limits"]
+        return hello
+
+    async def close(self) -> None:
+        """Ends the process. Requests that it has are still answered."""
+        self._failure = self._failure or GatewayError("closed", "the bus is closed")
+        await self._process.stop()
+
+    def kill(self) -> None:
+        self._process.kill()
+
+    async def until_closed(self) -> None:
+        await self._ended.wait()
+        if self._failure and self._failure.code != "closed":
+            raise copy.copy(self._failure)
+
+    async def request(self, method: str, params: Json) -> Json:
+        exchange = self.begin(method, params)
+        try:
+            await exchange.until()
+        except asyncio.CancelledError:
+            self.cancel(exchange)
+            raise
+        exchange.check()
+        return exchange.result or {}
+
+    def begin(self, method: str, params: Json) -> Exchange:
+        if self._failure:
+            raise copy.copy(self._failure)
+        self._cancel_abandoned()
+        id = next(self._ids)
+        line = _line({"id": id, "method": method, "params": {name: value for name, value in params.items() if value is not None}})
+        if len(line) > (most := self._limits["line_bytes"]):
+            raise UnibusError("line-too-long", f"the request has {len(line)} bytes, and the gateway takes {most}: send it in parts")
+        exchange = Exchange(id, method, line)
+        self._queue_of(exchange).append(exchange)
+        self._write_waiting()
+        return exchange
+
+    def adopt(self, stream: str) -> Exchange:
+        """Begins to collect the parts of an incoming call or job, until `release`."""
+        self._incoming[stream] = Exchange(stream)
+        return self._incoming[stream]
+
+    def release(self, exchange: Exchange) -> None:
+        self._incoming.pop(exchange.id, None)
+
+    def acknowledge(self, exchange: Exchange, seq: int) -> None:
+        self._process.write(_line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
+
+    def cancel(self, exchange: Exchange) -> None:
+        if exchange.cancelled:
+            return
+        exchange.cancelled = True
+        if exchange.id in self._open or exchange.id in self._incoming:
+            self._process.write(_line({"method": "cancel", "params": {"stream": exchange.id}}))
+        elif not exchange.ended:
+            self._queue_of(exchange).remove(exchange)
+            exchange.fail(UnibusError("cancelled", "cancelled before it was sent"))
+            self._write_waiting()
+        exchange.wake()
+
+    def abandon(self, exchange: Exchange) -> None:
+        """Cancels soon, and before any later request. Safe in a finalizer, which may run on any thread and in the middle of a write."""
+        if not (exchange.ended or exchange.cancelled):
+            self._abandoned.append(exchange)
+            with contextlib.suppress(RuntimeError):  # the loop is closed
+                self._loop.call_soon_threadsafe(self._cancel_abandoned)
+
+    def _cancel_abandoned(self) -> None:
+        while self._abandoned:
+            self.cancel(self._abandoned.popleft())
+
+    def _queue_of(self, exchange: Exchange) -> deque[Exchange]:
+        return self._parts if exchange.method in _PARTS else self._calls if exchange.method == "call" else self._requests
+
+    def _may_write(self, exchange: Exchange) -> bool:
+        share = 1.0 if exchange.method in _PARTS else 0.5
+        if len(self._open) >= share * self._limits["requests"] or self._open_bytes + exchange.size > share * self._limits["request_bytes"]:
+            return not self._open
+        if exchange.method == "call" and self._open_streams + len(self._incoming) >= self._limits["streams"]:
+            return False
+        return not self._opening or exchange.method in _PARTS or exchange.method in _LISTENERS
+
+    def _write_waiting(self) -> None:
+        for queue in (self._parts, self._requests, self._calls):
+            while queue and self._may_write(queue[0]):
+                exchange = queue.popleft()
+                self._open[exchange.id] = exchange
+                self._open_bytes += exchange.size
+                self._open_streams += exchange.method in _STREAMS
+                if exchange.method in _LISTENERS:
+                    self._opening.add(exchange.id)
+                self._process.write(exchange.unwritten)
+                exchange.unwritten = b""
+                exchange.wake()
+
+    def _receive(self, line: bytearray) -> None:
+        try:
+            message = json.loads(line)
+            if "method" in message:
+                self._on_notification(message["method"], message.get("params") or {})
+            else:
+                self._on_response(message)
+        except (ValueError, KeyError, TypeError, AttributeError) as error:
+            self._on_end(f"wrote a line that is not of its protocol ({type(error).__name__})")
+            self._process.kill()
+        self._write_waiting()
+
+    def _on_notification(self, method: str, params: Json) -> None:
+        stream = params.get("stream", "")
+        exchange = self._open.get(stream) or self._incoming.get(stream)
+        if exchange is None:
+            return
+        if method == "item":
+            exchange.on_item(params["value"])
+        elif method == "open":
+            exchange.opened = True
+            self._opening.discard(stream)
+        elif method == "end":
+            exchange.result = {}
+        elif method == "cancelled":
+            exchange.fail(error_of(params["error"]))
+        exchange.wake()
+
+    def _on_response(self, message: Json) -> None:
+        error = error_of(message["error"]) if "error" in message else None
+        exchange = self._open.pop(message["id"], None)
+        if exchange is None:
+            _log.warning("the gateway answered no open request: %s", error)
+            return
+        self._open_bytes -= exchange.size
+        self._open_streams -= exchange.method in _STREAMS
+        self._opening.discard(exchange.id)
+        if error:
+            exchange.fail(error)
+        else:
+            exchange.result = message.get("result") or {}
+            exchange.wake()
+
+    def _on_end(self, how: str) -> None:
+        self._failure = self._failure or GatewayError("gateway-lost", f"the gateway {how}")
+        exchanges = [*self._open.values(), *self._incoming.values(), *self._parts, *self._requests, *self._calls]
+        for collection in (self._open, self._incoming, self._parts, self._requests, self._calls):
+            collection.clear()
+        for exchange in exchanges:
+            exchange.fail(self._failure)
+        self._ended.set()
+
+
+def _line(message: Json) -> bytes:
+    return (_encode({"jsonrpc": "2.0", **message}) + "\n").encode()

@@ -1,0 +1,133 @@
+"""The gateway as a child process that speaks in lines, and that ends when its standard input does."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import io
+import logging
+import os
+import signal
+import subprocess
+from collections import deque
+from collections.abc import Callable, Sequence
+
+from ._errors import GatewayError
+
+_log = logging.getLogger("unibus.gateway")
+
+_EXIT_SECONDS = 15.0  # the gateway promises 10
+_LAST_WORDS_SECONDS = 0.2
+_STDOUT, _STDERR = 1, 2
+
+_inputs: set[io.FileIO] = set()
+
+
+def _disown_inputs() -> None:
+    """Takes the pipes from a forked child, which would keep the gateways alive after this process has died."""
+    with open(os.devnull, "wb") as nowhere:
+        for pipe in _inputs:
+            if not pipe.closed:
+                os.dup2(nowhere.fileno(), pipe.fileno(), inheritable=False)
+    _inputs.clear()
+
+
+os.register_at_fork(after_in_child=_disown_inputs)
+
+
+class GatewayProcess(asyncio.SubprocessProtocol):
+    """Calls `on_line` with each JSON line of the gateway, and `on_end` with a description of its end. All else that it prints is logged."""
+
+    def __init__(self, on_line: Callable[[bytearray], None], on_end: Callable[[str], None]) -> None:
+        self._on_line = on_line
+        self._on_end = on_end
+        self._loop = asyncio.get_running_loop()
+        self._child: asyncio.SubprocessTransport | None = None
+        self._input: asyncio.WriteTransport | None = None
+        self._partial = {_STDOUT: bytearray(), _STDERR: bytearray()}
+        self._last_words: deque[str] = deque(maxlen=10)
+        self._exited = asyncio.Event()
+        self._ended = asyncio.Event()
+
+    async def start(self, command: Sequence[str]) -> None:
+        theirs, ours = os.pipe()
+        pipe = io.FileIO(ours, "w")
+        _inputs.difference_update([old for old in list(_inputs) if old.closed])
+        _inputs.add(pipe)
+        try:
+            self._input, _ = await self._loop.connect_write_pipe(asyncio.Protocol, pipe)
+            # In a session of its own the gateway gets no Ctrl-C from the terminal, so the program can still use it while it ends.
+            self._child, _ = await self._loop.subprocess_exec(
+                lambda: self, *command, stdin=theirs, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True
+            )
+        except (FileNotFoundError, NotADirectoryError, PermissionError) as error:
+            raise GatewayError(
+                "gateway-missing",
+                f"cannot run {command[0]!r}: {error.strerror}. This package needs the command `unibus`: install its tarball or Debian "
+                "package (docs/install.md), or use bin/unibus of a checkout. Put it on the PATH, or give connect(executable=...) its path",
+            ) from None
+        finally:
+            os.close(theirs)
+
+    def write(self, line: bytes) -> None:
+        if self._input and not self._input.is_closing():
+            self._input.write(line)
+
+    async def stop(self) -> None:
+        """Closes the input after what was written, and waits for the end. Kills a gateway that takes too long."""
+        if self._input:
+            self._input.close()
+        if self._child:
+            overdue = self._loop.call_later(_EXIT_SECONDS, self.kill)
+            await self._ended.wait()
+            overdue.cancel()
+
+    def kill(self) -> None:
+        if self._child and not self._exited.is_set():
+            with contextlib.suppress(ProcessLookupError, PermissionError):
+                os.killpg(self._child.get_pid(), signal.SIGKILL)  # the group, since `executable` may be a script around it
+
+    def pipe_data_received(self, fd: int, data: bytes) -> None:
+        *ends, rest = data.split(b"\n")
+        for end in ends:
+            line, self._partial[fd] = self._partial[fd], bytearray()
+            line += end
+            if fd == _STDOUT and line.startswith(b"{"):
+                self._on_line(line)
+            else:
+                self._report(line)
+        self._partial[fd] += rest
+
+    def pipe_connection_lost(self, fd: int, exc: Exception | None) -> None:
+        if fd == _STDOUT:
+            self._loop.call_later(_LAST_WORDS_SECONDS, self._on_silence)
+
+    def process_exited(self) -> None:
+        self._exited.set()
+        self._loop.call_later(_LAST_WORDS_SECONDS, self._end)  # a child of its own may hold the pipes open
+
+    def connection_lost(self, exc: Exception | None) -> None:
+        self._end()
+
+    def _on_silence(self) -> None:
+        if not self._exited.is_set():
+            self._on_end("closed its output")
+
+    def _report(self, line: bytearray) -> None:
+        if text := line[:2000].decode(errors="replace").rstrip():
+            self._last_words.append(text)
+            _log.warning("%s", text)
+
+    def _end(self) -> None:
+        if self._ended.is_set():
+            return
+        self._ended.set()
+        self._report(self._partial[_STDERR])
+        status = None
+        if self._child:
+            status = self._child.get_returncode()
+            self._child.close()
+        if self._input and (not self._input.is_closing() or self._input.get_write_buffer_size()):
+            self._input.abort()
+        how = f"was killed by signal {-status}" if status and status < 0 else f"ended with status {status}"
+        self._on_end("\n  ".join([f"{how}, after it wrote:", *self._last_words]) if self._last_words else how)

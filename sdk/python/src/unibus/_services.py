@@ -1,0 +1,194 @@
+"""Runs the handlers of calls and jobs."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+import logging
+import time
+from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Awaitable, Callable, Generator, Mapping
+from types import MappingProxyType, TracebackType
+from typing import Any
+
+from . import _wire
+from ._errors import CallError, GatewayError, UnibusError
+from ._gateway import Exchange, Gateway
+from ._streams import Reader
+from ._values import Content, IncomingJob, Instance, Payload
+from ._wire import Json
+
+_log = logging.getLogger("unibus")
+
+GRACE_SECONDS = 5.0
+_WHOLE_BYTES = 16 << 20
+
+
+class IncomingCall:
+    """A call as its handler gets it. ``async for`` gives the caller's parts as they come."""
+
+    def __init__(self, gateway: Gateway, exchange: Exchange, wire: Json) -> None:
+        self.service: str = wire["service"]
+        self.caller: Instance = _wire.instance(wire["caller"])
+        self.headers: Mapping[str, str] = MappingProxyType(wire["headers"])
+        self._deadline: float | None = time.monotonic() + wire["time_left_ms"] / 1000 if "time_left_ms" in wire else None
+        self._gateway = gateway
+        self._exchange = exchange
+        self._reader = Reader(gateway, exchange)
+        self._whole = bytearray()
+
+    @property
+    def time_left(self) -> float | None:
+        """The seconds until the caller's deadline, if it has one."""
+        return None if self._deadline is None else max(0.0, self._deadline - time.monotonic())
+
+    def __aiter__(self) -> AsyncIterator[Content]:
+        return self
+
+    async def __anext__(self) -> Content:
+        return _wire.content(await self._reader.take())
+
+    async def read(self) -> bytes:
+        """Returns all that the caller sends, up to 16 MiB. Iterate to take more."""
+        async for part in self:
+            self._whole += part.data
+            if len(self._whole) > _WHOLE_BYTES:
+                raise CallError("too-large", f"the worker reads at most {_WHOLE_BYTES} bytes whole")
+        return bytes(self._whole)
+
+    async def text(self) -> str:
+        """Returns `read` as text."""
+        return Content(await self.read()).text
+
+    async def send(self, content: Payload) -> None:
+        """Sends a part of the reply, and waits until the caller has room for more."""
+        await self._gateway.request("send", {"stream": self._exchange.id, **_wire.payload(content)})
+
+
+CallHandler = Callable[[IncomingCall], Awaitable[Payload | None] | AsyncIterable[Payload]]
+"""An async function that returns the reply, or an async generator that yields its parts."""
+
+JobHandler = Callable[[IncomingJob], Awaitable[Payload | None]]
+"""An async function that returns the result."""
+
+
+async def answer(handler: CallHandler, call: IncomingCall) -> Payload | None:
+    reply = handler(call)
+    if isinstance(reply, Awaitable):
+        return await reply
+    if not isinstance(reply, AsyncIterable):
+        raise TypeError(f"the handler of {call.service!r} must be declared with `async def`")
+    try:
+        async for part in reply:
+            await call.send(part)
+    finally:
+        if isinstance(reply, AsyncGenerator):
+            await reply.aclose()
+    return None
+
+
+class Service:
+    """An offer that lasts until it or its bus is closed. ``await`` and ``async with`` wait until it is in effect.
+
+    Each call or job has a task, which is cancelled when nobody wants its outcome any more.
+    """
+
+    def __init__(
+        self, gateway: Gateway, method: str, offer: Json, handle: Callable[[Exchange, Json], Awaitable[Payload | None]], owner: set[Service]
+    ) -> None:
+        self.name: str = offer["service"]
+        self._gateway = gateway
+        self._handle = handle
+        self._owner = owner
+        self._context = contextvars.copy_context()
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._exchange = gateway.begin(method, offer)
+        self._exchange.on_item = self._on_item
+        self._exchange.on_error = self._on_error
+        self._awaited = False
+        owner.add(self)
+
+    def __await__(self) -> Generator[Any, None, Service]:
+        self._awaited = True
+        try:
+            yield from self._exchange.until_open().__await__()
+        except asyncio.CancelledError:
+            self._gateway.cancel(self._exchange)
+            raise
+        return self
+
+    async def __aenter__(self) -> Service:
+        return await self
+
+    async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> None:
+        await self.aclose()
+
+    async def run(self) -> None:
+        """Waits until the service is closed. Raises if it ends otherwise, as when this member is removed."""
+        await self._exchange.until()
+        if not self._exchange.cancelled:
+            self._exchange.check()
+
+    async def aclose(self, grace: float = GRACE_SECONDS) -> None:
+        """Withdraws the offer, gives running handlers `grace` seconds, and then cancels them."""
+        await self._close(grace, asyncio.current_task())
+
+    async def _close(self, grace: float, closer: asyncio.Task[Any] | None) -> None:
+        self._gateway.cancel(self._exchange)
+        spared = {closer}  # a handler may close its own service
+        try:
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(self._exchange.until(), GRACE_SECONDS)
+            if running := self._tasks - spared:
+                await asyncio.wait(running, timeout=grace)
+        finally:
+            for task in self._tasks - spared:
+                task.cancel()
+        if running := self._tasks - spared:
+            await asyncio.wait(running, timeout=GRACE_SECONDS)
+
+    def _on_item(self, item: Json) -> None:
+        incoming = self._gateway.adopt(item["stream"])
+        task = self._context.run(asyncio.create_task, self._serve(incoming, item), name=f"unibus {self.name} {incoming.id}")
+        incoming.on_error = lambda _: task.cancel()
+        self._tasks.add(task)
+        task.add_done_callback(lambda _: self._on_done(task, incoming))
+
+    def _on_done(self, task: asyncio.Task[None], incoming: Exchange) -> None:
+        self._gateway.cancel(incoming)  # no effect after a finish
+        self._gateway.release(incoming)
+        self._tasks.discard(task)
+        self._retire()
+
+    def _on_error(self, error: UnibusError) -> None:
+        is_told = self._exchange.cancelled or isinstance(error, GatewayError) or (self._awaited and not self._exchange.opened)
+        if not is_told:
+            _log.error("the service %r has ended: %s", self.name, error)
+        self._retire()
+
+    def _retire(self) -> None:
+        if self._exchange.ended and not self._tasks:
+            self._owner.discard(self)
+
+    async def _serve(self, incoming: Exchange, item: Json) -> None:
+        try:
+            try:
+                outcome = _wire.payload(await self._handle(incoming, item))
+            except CallError as error:
+                if error._received:  # the code of a call that the handler made, such as `busy`, would mislead its own caller
+                    raise
+                outcome = {"error": {"code": error.code, "message": error.message}}
+            await self._finish(incoming, outcome)
+        except Exception as error:
+            try:
+                # The text of an exception may hold secrets, so the other side learns only its class.
+                await self._finish(incoming, {"error": {"message": type(error).__name__}})
+            except UnibusError:
+                pass  # the other side has gone
+            finally:
+                if not (incoming.error and isinstance(error, UnibusError)):
+                    _log.error("the handler of %r has failed", self.name, exc_info=error)
+
+    async def _finish(self, incoming: Exchange, outcome: Json) -> None:
+        await self._gateway.request("finish", {"stream": incoming.id, **outcome})
+        self._gateway.release(incoming)

@@ -1,0 +1,163 @@
+"""Streams of messages, events and the parts of calls."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Callable, Generator
+from types import TracebackType
+from typing import Any, Generic, TypeVar
+
+from . import _wire
+from ._errors import UnibusError
+from ._gateway import Exchange, Gateway
+from ._values import Content, Instance, Payload
+from ._wire import Json
+
+_T = TypeVar("_T")
+_StreamT = TypeVar("_StreamT", bound="Stream[Any]")
+
+_ACK_EVERY = 64  # a quarter of the gateway's window
+
+
+class Reader:
+    """Takes the items of an exchange and acknowledges them: as they are taken, or, if `confirming`, when the next is asked for."""
+
+    def __init__(self, gateway: Gateway, exchange: Exchange, *, confirming: bool = False) -> None:
+        self._gateway = gateway
+        self._exchange = exchange
+        self._confirming = confirming
+        self._taken = 0
+        self._acknowledged = 0
+        self._waiting = False
+
+    async def take(self) -> Json:
+        exchange = self._exchange
+        if self._waiting:
+            raise RuntimeError("another task is already reading this stream")
+        if self._confirming:
+            self.acknowledge()
+        self._waiting = True
+        try:
+            await exchange.until(lambda: exchange.items or exchange.cancelled)
+        finally:
+            self._waiting = False
+        if exchange.cancelled:
+            raise StopAsyncIteration
+        if not exchange.items:
+            exchange.check()
+            raise StopAsyncIteration
+        item = exchange.items.popleft()
+        self._taken += 1
+        if not self._confirming and (not exchange.items or self._taken - self._acknowledged >= _ACK_EVERY):
+            self.acknowledge()
+        return item
+
+    def acknowledge(self) -> None:
+        if self._taken > self._acknowledged and not (self._exchange.cancelled or self._exchange.ended):
+            self._acknowledged = self._taken
+            self._gateway.acknowledge(self._exchange, self._taken)
+
+
+class Stream(Generic[_T]):
+    """Values for one reader, collected from the moment the stream is made. ``await`` and ``async with`` wait until it is in effect.
+
+    A stream ends with its ``async with`` block, or, without one, when its ``async for`` loop is left. Cancelling ``anext(stream)`` loses
+    nothing and leaves it open.
+    """
+
+    def __init__(self, gateway: Gateway, exchange: Exchange, parse: Callable[[Json], _T], *, confirming: bool = False) -> None:
+        self._gateway = gateway
+        self._exchange = exchange
+        self._parse = parse
+        self._reader = Reader(gateway, exchange, confirming=confirming)
+        self._in_block = False
+
+    def __await__(self: _StreamT) -> Generator[Any, None, _StreamT]:
+        try:
+            yield from self._exchange.until_open().__await__()
+        except BaseException:
+            self._gateway.abandon(self._exchange)
+            raise
+        return self
+
+    async def __aenter__(self: _StreamT) -> _StreamT:
+        self._in_block = True
+        return await self
+
+    async def __aexit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> None:
+        if kind is None:
+            self._reader.acknowledge()
+            await self.aclose()
+        else:
+            self._gateway.cancel(self._exchange)
+
+    def __aiter__(self) -> AsyncIterator[_T]:
+        return self if self._in_block else _OwningIterator(self)
+
+    async def __anext__(self) -> _T:
+        return self._parse(await self._reader.take())
+
+    async def aclose(self) -> None:
+        """Ends the stream, without confirming the last message."""
+        self._gateway.cancel(self._exchange)
+        await self._exchange.until()
+
+    def __del__(self) -> None:
+        self._gateway.abandon(self._exchange)
+
+
+class _OwningIterator(Generic[_T]):
+    """Ends a stream when its loop is left. Python tells an iterator of ``break`` only by dropping it."""
+
+    def __init__(self, stream: Stream[_T]) -> None:
+        self._stream = stream
+
+    def __aiter__(self) -> AsyncIterator[_T]:
+        return self
+
+    async def __anext__(self) -> _T:
+        try:
+            return await anext(self._stream)
+        except BaseException:
+            self._abandon()  # the traceback keeps this iterator alive
+            raise
+
+    def _abandon(self) -> None:
+        self._stream._gateway.abandon(self._stream._exchange)
+
+    def __del__(self) -> None:
+        self._abandon()
+
+
+class ReplyStream(Stream[Content]):
+    """The parts of a reply as they come. Ending the stream early cancels the call."""
+
+    def __init__(self, gateway: Gateway, exchange: Exchange) -> None:
+        super().__init__(gateway, exchange, _wire.content)
+
+    @property
+    def worker(self) -> Instance | None:
+        """The instance that has answered, once the reply is complete."""
+        worker = (self._exchange.result or {}).get("worker")
+        return _wire.instance(worker) if worker else None
+
+
+class Call(ReplyStream):
+    """A call in which both sides send parts. Read meanwhile if the worker answers meanwhile, or both sides come to wait."""
+
+    async def send(self, content: Payload) -> None:
+        """Sends a part, and waits until the worker has room for more."""
+        await self._say("send", content)
+
+    async def finish(self, content: Payload | None = None) -> None:
+        """Tells the worker that nothing follows `content`. The reply can still be read."""
+        await self._say("finish", content)
+
+    async def _say(self, method: str, content: Payload | None) -> None:
+        exchange = self._exchange
+        await exchange.until(lambda: not exchange.unwritten)
+        try:
+            await self._gateway.request(method, {"stream": exchange.id, **_wire.payload(content)})
+        except UnibusError:
+            exchange.check()  # the end of the call is the better reason
+            if content is not None or not exchange.ended:  # a worker may reply before its caller has finished
+                raise

@@ -1,0 +1,195 @@
+"""Immutable values. Names, texts and descriptions come from other members: escape them before they reach a terminal."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any, Literal
+
+Role = Literal["owner", "member"]
+
+
+@dataclass(frozen=True, slots=True)
+class Content:
+    """Bytes and their media type."""
+
+    data: bytes
+    type: str = "application/octet-stream"
+
+    @property
+    def text(self) -> str:
+        """The data as UTF-8, with U+FFFD for bytes that are not."""
+        return self.data.decode(errors="replace")
+
+
+Payload = str | bytes | bytearray | memoryview | Content
+"""What can be sent: a string as ``text/plain``, bytes as ``application/octet-stream``, a `Content` as its type."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Message(Content):
+    """A message of a room. Only rooms with history give `position`, `index` and `cursor`."""
+
+    room_id: str
+    subject: str
+    id: str
+    sender: str | None
+    sender_name: str | None
+    mine: bool
+    sent_at: datetime
+    replay: bool
+    position: int | None
+    index: int | None
+    cursor: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Receipt:
+    """The confirmation of a published message."""
+
+    stored: bool
+    position: int | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Page:
+    """Messages of a history, oldest first; `more` says that there are older ones."""
+
+    messages: tuple[Message, ...]
+    more: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Retention:
+    """The limits of a history, in seconds and bytes. `None` asks for the default."""
+
+    max_age: float | None = None
+    max_bytes: int | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RoomInfo:
+    """A room, and this identity's role in it."""
+
+    id: str
+    subject: str
+    role: Role
+    encrypted: bool
+    history: Retention | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Member:
+    """A member of a room, with the name that its inviter signed."""
+
+    endpoint: str
+    role: Role
+    name: str | None
+    revoked: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Invitation:
+    """A room that this identity was invited to and has not joined."""
+
+    room_id: str
+    subject: str
+    author: str | None
+    members: tuple[Member, ...]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class InvitationString:
+    """An invitation for ``unibus join``. Only a new one has `string`, the secret to hand over."""
+
+    id: str
+    state: Literal["open", "used", "expired", "revoked", "void"]
+    name: str | None
+    room_id: str | None
+    uses: int
+    expires_at: datetime
+    joined: tuple[str, ...]
+    string: str | None = field(repr=False)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ServiceInfo:
+    """A service that an instance offers."""
+
+    name: str
+    description: str
+    capacity: int
+    takes_jobs: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Instance:
+    """One run of a client in a room. Several can share an endpoint."""
+
+    id: str
+    endpoint: str
+    name: str | None
+    mine: bool
+    services: tuple[ServiceInfo, ...]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PresenceEvent:
+    """A change of who is present in a room."""
+
+    kind: Literal["came", "changed", "went"]
+    instance: Instance
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Event:
+    """An event of the client, such as ``member-joined`` or ``loss``. The gateway's protocol lists the kinds and their `details`."""
+
+    kind: str
+    room_id: str | None
+    details: Mapping[str, Any] = field(hash=False)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Reply(Content):
+    """The whole reply to a request."""
+
+    worker: Instance
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class JobInfo:
+    """The state of a job at one moment."""
+
+    id: str
+    service: str
+    key: str | None
+    state: Literal["waiting", "running", "done", "failed", "expired"]
+    attempts: int
+    max_attempts: int
+    submitted_at: datetime
+    submitter: str
+    submitter_name: str | None
+    worker: str | None
+    worker_name: str | None
+    error: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class IncomingJob(Content):
+    """A job as its handler gets it. A handler may run more than once: use `id` to make an effect happen once."""
+
+    id: str
+    service: str
+    attempt: int
+    submitter: str
+    submitter_name: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class JobResult(Content):
+    """The result of a job, and the endpoint that signed it."""
+
+    worker: str
+    attempt: int

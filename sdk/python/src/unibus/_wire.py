@@ -1,0 +1,172 @@
+"""Converts between values and the JSON of the gateway's protocol."""
+
+from __future__ import annotations
+
+import base64
+import math
+import re
+from collections.abc import Iterable
+from datetime import datetime, timezone
+from types import MappingProxyType
+from typing import Any
+
+from . import _values as values
+
+Json = dict[str, Any]
+
+# Before Python 3.11, fromisoformat takes neither "Z" nor nanoseconds.
+_TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)")
+
+
+def payload(content: values.Payload | None) -> Json:
+    if content is None:
+        return {}
+    if isinstance(content, str):
+        return {"text": content}
+    if isinstance(content, values.Content):
+        return {"type": content.type, **payload(content.data)}
+    if isinstance(content, bytes | bytearray | memoryview):
+        return {"data": base64.b64encode(content).decode()}
+    raise TypeError(f"cannot send a {type(content).__name__}: give str, bytes or unibus.Content")
+
+
+def millis(seconds: float | None) -> int | None:
+    if seconds is None:
+        return None
+    if not 0 <= seconds < math.inf:
+        raise ValueError(f"a duration is a finite number of seconds from 0 on, not {seconds}")
+    return math.ceil(seconds * 1000)
+
+
+def timeout(seconds: float | None) -> int | None:
+    """Converts a time-out, which the gateway would take for none if it were 0."""
+    return None if seconds is None else millis(max(seconds, 0.001))
+
+
+def strings(items: Iterable[str] | None) -> list[str] | None:
+    """Lists endpoints or URLs. The gateway takes an empty list for no restriction, which is not what an empty `allow` means."""
+    if items is None:
+        return None
+    listed = [items] if isinstance(items, str) else list(items)
+    if not listed:
+        raise ValueError("the list is empty: name at least one, or give None")
+    return listed
+
+
+def time(text: str) -> datetime:
+    """Parses RFC 3339. A sender's clock may be beyond the years that Python has, which must not stop a reader."""
+    match = _TIME.fullmatch(text)
+    if not match or text.startswith("0000"):
+        return (datetime.min if text.startswith(("-", "0000")) else datetime.max).replace(tzinfo=timezone.utc)
+    seconds, fraction, zone = match.groups("")
+    return datetime.fromisoformat(f"{seconds}.{fraction[:6]:0<6}{zone.replace('Z', '+00:00')}")
+
+
+def _data(wire: Json) -> bytes:
+    text: str | None = wire.get("text")
+    return base64.urlsafe_b64decode(wire.get("data", "") + "==") if text is None else text.encode()
+
+
+def content(wire: Json) -> values.Content:
+    return values.Content(_data(wire), wire["type"])
+
+
+def message(wire: Json) -> values.Message:
+    return values.Message(
+        _data(wire),
+        wire["type"],
+        room_id=wire["room_id"],
+        subject=wire["subject"],
+        id=wire["id"],
+        sender=wire.get("sender"),
+        sender_name=wire.get("sender_name"),
+        mine=wire["mine"],
+        sent_at=time(wire["sent_at"]),
+        replay=wire["replay"],
+        position=wire.get("position"),
+        index=wire.get("index"),
+        cursor=wire.get("cursor"),
+    )
+
+
+def room(wire: Json) -> values.RoomInfo:
+    kept = wire.get("history")
+    history = values.Retention(max_age=kept["max_age_ms"] / 1000, max_bytes=kept["max_bytes"]) if kept else None
+    return values.RoomInfo(id=wire["room_id"], subject=wire["subject"], role=wire["role"], encrypted=wire["encrypted"], history=history)
+
+
+def member(wire: Json) -> values.Member:
+    return values.Member(endpoint=wire["endpoint"], role=wire["role"], name=wire.get("name"), revoked=bool(wire.get("revoked")))
+
+
+def invitation(wire: Json) -> values.Invitation:
+    members = tuple(map(member, wire["members"]))
+    return values.Invitation(room_id=wire["room_id"], subject=wire["subject"], author=wire.get("author"), members=members)
+
+
+def invitation_string(wire: Json) -> values.InvitationString:
+    return values.InvitationString(
+        id=wire["id"],
+        state=wire["state"],
+        name=wire.get("name"),
+        room_id=wire.get("room_id"),
+        uses=wire["uses"],
+        expires_at=time(wire["expires_at"]),
+        joined=tuple(wire["joined"]),
+        string=wire.get("string"),
+    )
+
+
+def _service(wire: Json) -> values.ServiceInfo:
+    return values.ServiceInfo(name=wire["name"], description=wire["description"], capacity=wire["capacity"], takes_jobs=wire["takes_jobs"])
+
+
+def instance(wire: Json) -> values.Instance:
+    services = tuple(map(_service, wire["services"]))
+    return values.Instance(id=wire["id"], endpoint=wire["endpoint"], name=wire.get("name"), mine=wire["mine"], services=services)
+
+
+def presence(wire: Json) -> values.PresenceEvent:
+    return values.PresenceEvent(kind=wire["kind"], instance=instance(wire["instance"]))
+
+
+def event(wire: Json) -> values.Event:
+    details = {name: value for name, value in wire.items() if name not in ("kind", "room_id")}
+    return values.Event(kind=wire["kind"], room_id=wire.get("room_id"), details=MappingProxyType(details))
+
+
+def reply(wire: Json) -> values.Reply:
+    return values.Reply(_data(wire), wire["type"], worker=instance(wire["worker"]))
+
+
+def job(wire: Json) -> values.JobInfo:
+    return values.JobInfo(
+        id=wire["id"],
+        service=wire["service"],
+        key=wire.get("key"),
+        state=wire["state"],
+        attempts=wire["attempts"],
+        max_attempts=wire["max_attempts"],
+        submitted_at=time(wire["submitted_at"]),
+        submitter=wire["submitter"],
+        submitter_name=wire.get("submitter_name"),
+        worker=wire.get("worker"),
+        worker_name=wire.get("worker_name"),
+        error=wire.get("error"),
+    )
+
+
+def incoming_job(wire: Json) -> values.IncomingJob:
+    return values.IncomingJob(
+        _data(wire),
+        wire["type"],
+        id=wire["id"],
+        service=wire["service"],
+        attempt=wire["attempt"],
+        submitter=wire["submitter"],
+        submitter_name=wire.get("submitter_name"),
+    )
+
+
+def job_result(wire: Json) -> values.JobResult:
+    return values.JobResult(_data(wire), wire["type"], worker=wire["worker"], attempt=wire["attempt"])

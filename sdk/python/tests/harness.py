@@ -1,0 +1,151 @@
+"""One node, two connected people and one event loop for all tests, each started when first needed."""
+
+import asyncio
+import atexit
+import contextlib
+import functools
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from collections.abc import AsyncIterator, Callable, Coroutine, Iterator
+from pathlib import Path
+from typing import Any, TypeVar
+
+import unibus
+from tests import ROOT
+
+LAUNCHER = Path(os.environ.get("SDK_TEST_UNIBUS", ROOT / "../../bin/unibus")).absolute()
+PATIENCE = 60
+
+_T = TypeVar("_T")
+_Test = TypeVar("_Test", bound=unittest.TestCase)
+
+_cleanup = contextlib.ExitStack()
+atexit.register(_cleanup.close)
+HOME = Path(_cleanup.enter_context(tempfile.TemporaryDirectory(prefix="unibus-python-")))
+_loop = _cleanup.enter_context(contextlib.closing(asyncio.new_event_loop()))
+asyncio.set_event_loop(_loop)
+
+for _name in ("UNIBUS_PROFILE", "UNIBUS_IDENTITY", "UNIBUS_URL", "UNIBUS_CONFIG"):
+    os.environ.pop(_name, None)
+(HOME / "bin").mkdir()
+(HOME / "bin/unibus").symlink_to(LAUNCHER)
+os.environ.update(
+    XDG_CONFIG_HOME=str(HOME / "config"),
+    XDG_STATE_HOME=str(HOME / "state"),
+    PATH=f"{HOME / 'bin'}{os.pathsep}{os.environ['PATH']}",
+    PYTHONPATH=str(ROOT / "src"),
+)
+
+
+def run(coroutine: Coroutine[Any, Any, _T], seconds: float = PATIENCE) -> _T:
+    return _loop.run_until_complete(asyncio.wait_for(coroutine, seconds))
+
+
+def asynchronous(test: Callable[[_Test], Coroutine[Any, Any, None]]) -> Callable[[_Test], None]:
+    @functools.wraps(test)
+    def blocking(self: _Test) -> None:
+        run(test(self))
+
+    return blocking
+
+
+async def eventually(condition: Callable[[], object]) -> None:
+    while not condition():  # noqa: ASYNC110 - other processes have no event to wait for
+        await asyncio.sleep(0.01)
+
+
+def _command(*arguments: str, stdin: str = "") -> str:
+    return subprocess.run(
+        [LAUNCHER, *arguments], input=stdin, stdout=subprocess.PIPE, text=True, timeout=PATIENCE, check=True, cwd=HOME
+    ).stdout
+
+
+def _connect(profile: str) -> unibus.Bus:
+    async def connect() -> unibus.Bus:
+        return await unibus.connect(profile)
+
+    bus = run(connect())
+    _cleanup.callback(lambda: run(bus.aclose()))
+    return bus
+
+
+@functools.cache
+def people() -> tuple[unibus.Bus, unibus.Bus]:
+    """Returns Alice, an admin, and Bob, who has the default profile."""
+    command = [str(LAUNCHER), "node", "--bus-auth=enforce", "--http=127.0.0.1:0", "--nats=127.0.0.1:0"]
+    log = HOME / "node.log"
+    with log.open("w") as errors:
+        node = _cleanup.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors, text=True, cwd=HOME))
+    _cleanup.callback(node.terminate)
+    assert node.stdout
+    assert node.stdout.readline().startswith("node ready"), log.read_text()
+    _command("join", "--profile=alice", stdin=_command("invite", "--name=alice", "--admin"))
+    alice = _connect("alice")
+    _command("join", stdin=run(alice.create_invitation_string("bob")).string or "")
+    return alice, _connect("default")
+
+
+class Test(unittest.TestCase):
+    @contextlib.contextmanager
+    def fails(self, code: str, text: str = "") -> Iterator[None]:
+        with self.assertRaises(unibus.UnibusError) as caught:
+            yield
+        self.assertEqual(caught.exception.code, code, caught.exception)
+        self.assertIn(text, caught.exception.message)
+
+
+class BusTest(Test):
+    alice: unibus.Bus
+    bob: unibus.Bus
+
+    @classmethod
+    def setUpClass(cls) -> None:
+        cls.alice, cls.bob = people()
+
+    @classmethod
+    async def shared_room(cls, subject: str | None = None, *, history: bool = False) -> tuple[unibus.Room, unibus.Room]:
+        """Returns a new room as Alice has it, and as Bob has it."""
+        room = await cls.alice.create_room(subject, history=history, name="alice")
+        await room.invite(cls.bob.endpoint, name="bob")
+        return room, await cls.bob.room(room.id)
+
+
+@contextlib.asynccontextmanager
+async def program(*arguments: str | Path) -> AsyncIterator[asyncio.subprocess.Process]:
+    """Runs Python in a process group of its own, and kills what is left of that."""
+    pipe = subprocess.PIPE
+    process = await asyncio.create_subprocess_exec(sys.executable, *arguments, stdin=pipe, stdout=pipe, start_new_session=True, cwd=HOME)
+    try:
+        yield process
+    finally:
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+        await process.communicate(b"")
+
+
+async def next_line(process: asyncio.subprocess.Process) -> str:
+    assert process.stdout
+    return (await process.stdout.readline()).decode().rstrip()
+
+
+def script(body: str) -> Path:
+    """Writes a shell script to use as `executable`."""
+    path = Path(tempfile.mkdtemp(dir=HOME), "unibus")
+    path.write_text(f"#!/bin/sh\n{body}\n")
+    path.chmod(0o700)
+    return path
+
+
+def watched_launcher() -> tuple[Path, Callable[[], int]]:
+    """Returns a launcher, and a function that gives the process id of its latest start."""
+    path = script('echo $$ >"$0.pid"; exec unibus "$@"')
+    return path, lambda: int(path.with_suffix(".pid").read_text())
+
+
+def is_running(pid: int) -> bool:
+    state = subprocess.run(["ps", "-o", "stat=", "-p", str(pid)], capture_output=True, text=True, check=False).stdout.strip()
+    return bool(state) and not state.startswith("Z")

@@ -1,0 +1,50 @@
+import asyncio
+import re
+import subprocess
+import sys
+import tarfile
+import textwrap
+import zipfile
+from datetime import datetime, timezone
+
+from tests import ROOT
+from tests.harness import HOME, BusTest, Test, asynchronous, next_line, program
+from unibus import _wire
+
+
+class ExamplesTest(BusTest):
+    @asynchronous
+    async def test_ask_talks_to_answer(self) -> None:
+        await self.shared_room("team.chat")
+        async with program(ROOT / "examples/answer.py") as worker:
+            self.assertEqual(await next_line(worker), "ready")
+            async with program(ROOT / "examples/ask.py") as caller:
+                self.assertEqual(await asyncio.gather(next_line(caller), caller.wait()), ["You asked: What broke the build?", 0])
+
+
+class PackageTest(Test):
+    def test_readme_shows_only_code_of_the_examples(self) -> None:
+        examples = "".join(path.read_text() for path in ROOT.glob("examples/*.py"))
+        blocks = re.findall(r"```python\n(.*?)```", (ROOT / "README.md").read_text(), re.DOTALL)
+        self.assertEqual(blocks[0], (ROOT / "examples/ask.py").read_text())
+        for block in blocks:
+            self.assertTrue(block in examples or textwrap.indent(block, " " * 8) in examples, block)
+
+    def test_wheel_of_the_source_archive_can_be_imported(self) -> None:
+        def python(code: str, *path: object) -> str:
+            command = [sys.executable, "-I", "-c", f"import sys; sys.path[:0] = sys.argv[1:]; {code}", *map(str, path)]
+            return subprocess.check_output(command, cwd=HOME, text=True).strip()
+
+        with tarfile.open(HOME / python("import backend; print(backend.build_sdist('.'))", ROOT / "packaging")) as archive:
+            archive.extraction_filter = lambda member, _: member
+            archive.extractall(HOME / "source")
+        wheel = HOME / python("import backend; print(backend.build_wheel('.'))", *HOME.glob("source/*/packaging"))
+        with zipfile.ZipFile(wheel) as contents:
+            self.assertIn("unibus/py.typed", contents.namelist())
+        version = python("import unibus, importlib.metadata as m; print(m.version('unibus'))", wheel)
+        self.assertIn(f"<version>{version}</version>", (ROOT / "../../pom.xml").read_text().split("<packaging>")[0])
+
+    def test_any_time_of_a_sender_can_be_read(self) -> None:
+        self.assertEqual(_wire.time("2026-01-02T03:04:05.123456789Z"), datetime(2026, 1, 2, 3, 4, 5, 123456, timezone.utc))
+        self.assertEqual(_wire.time("2026-01-02T03:04:05Z").microsecond, 0)
+        self.assertEqual([_wire.time(f"{year}-01-02T03:04:05Z").year for year in ("+12026", "0000", "-0001")], [9999, 1, 1])

@@ -1,0 +1,167 @@
+import asyncio
+import os
+import random
+import signal
+import sys
+import time
+
+import unibus
+from tests import ROOT
+from tests.harness import (
+    HOME,
+    PATIENCE,
+    BusTest,
+    Test,
+    asynchronous,
+    eventually,
+    is_running,
+    next_line,
+    program,
+    run,
+    script,
+    watched_launcher,
+)
+from tests.test_calls import Endless
+
+FORKING_PROGRAM = """
+import asyncio, os, subprocess, sys, time, unibus
+
+async def main():
+    async with unibus.connect(executable=sys.argv[1]) as bus:
+        subprocess.Popen(["sleep", "600"], close_fds=False)
+        if os.fork() == 0:
+            print("ready", flush=True)
+            time.sleep(600)
+        await bus.run()
+
+asyncio.run(main())
+"""
+
+INTERRUPTED_PROGRAM = """
+import asyncio, contextlib, sys, unibus
+
+async def main():
+    async with unibus.connect() as bus:
+        room = await bus.room(sys.argv[1])
+        try:
+            asyncio.get_running_loop().call_soon(lambda: print("ready", flush=True))
+            await bus.run()
+        finally:
+            await room.publish("goodbye")
+
+with contextlib.suppress(KeyboardInterrupt):
+    asyncio.run(main())
+"""
+
+
+class StartTest(Test):
+    @asynchronous
+    async def test_missing_command_says_how_to_get_it(self) -> None:
+        with self.fails("gateway-missing", "docs/install.md"):
+            await unibus.connect(executable=HOME / "absent")
+
+    @asynchronous
+    async def test_gateway_says_why_it_cannot_connect(self) -> None:
+        with self.fails("no-identity", "nobody"):
+            await unibus.connect("nobody")
+
+    @asynchronous
+    async def test_early_end_shows_the_last_words(self) -> None:
+        with (
+            self.assertLogs("unibus.gateway"),
+            self.fails("gateway-lost", "status 78, after it wrote:\n  gateway --stdio --profile=bot -v"),
+        ):
+            await unibus.connect("bot", options=["-v"], executable=script('echo "$@" >&2; exit 78'))
+
+    @asynchronous
+    async def test_silent_gateway_is_killed_after_the_timeout(self) -> None:
+        with self.fails("gateway-timeout"):
+            await unibus.connect(executable=script("sleep 600"), timeout=0.1)
+
+    @asynchronous
+    async def test_damaged_output_fails_what_waits(self) -> None:
+        with self.fails("gateway-lost", "not of its protocol"):
+            await unibus.connect(executable=script("echo '{\"id\":'; sleep 600"))
+
+
+class EndTest(BusTest):
+    @asynchronous
+    async def test_dead_gateway_fails_all_that_waits_at_once(self) -> None:
+        launcher, pid = watched_launcher()
+        handler = Endless()
+        async with unibus.connect(executable=launcher) as bus:
+            room = await bus.create_room()
+            service = await room.serve("endless", handler)
+            waits = asyncio.gather(room.request("endless"), anext(room.subscribe()), service.run(), bus.run(), return_exceptions=True)
+            await handler.started.wait()
+            os.kill(pid(), signal.SIGKILL)
+            killed = time.monotonic()
+            self.assertEqual([str(error) for error in await waits], ["the gateway was killed by signal 9 [gateway-lost]"] * 4)
+            await handler.ended.wait()
+            self.assertLess(time.monotonic() - killed, 2)
+            with self.fails("gateway-lost"):
+                await room.publish("too late")
+
+    @asynchronous
+    async def test_closing_delivers_what_was_published_and_ends_the_gateway(self) -> None:
+        launcher, pid = watched_launcher()
+        room, _ = await self.shared_room(history=True)
+        async with unibus.connect(executable=launcher) as bus:
+            bobs = await bus.room(room.id)
+            receipts = [asyncio.create_task(bobs.publish(str(number))) for number in range(3000)]
+            await asyncio.sleep(0)  # lets the tasks begin
+        self.assertFalse(is_running(pid()))
+        self.assertTrue(all(receipt.stored for receipt in await asyncio.gather(*receipts)))
+        await bus.run()
+        with self.fails("closed"):
+            await bus.rooms()
+
+    @asynchronous
+    async def test_killed_program_leaves_no_gateway_though_its_children_live(self) -> None:
+        launcher, pid = watched_launcher()
+        async with program("-W", "ignore", "-c", FORKING_PROGRAM, launcher) as process:
+            self.assertEqual(await next_line(process), "ready")
+            self.assertTrue(is_running(pid()))
+            process.kill()
+            await eventually(lambda: not is_running(pid()))
+
+    @asynchronous
+    async def test_program_can_use_the_bus_after_ctrl_c(self) -> None:
+        room, _ = await self.shared_room()
+        async with room.subscribe() as messages, program("-c", INTERRUPTED_PROGRAM, room.id) as process:
+            self.assertEqual(await next_line(process), "ready")
+            os.killpg(process.pid, signal.SIGINT)
+            self.assertEqual((await anext(messages)).text, "goodbye")
+            self.assertEqual(await process.wait(), 0)
+
+    def test_killed_reader_loses_nothing(self) -> None:
+        kills = int(os.environ.get("SDK_TEST_KILLS", "3"))
+        run(self.kill_reader(kills), PATIENCE + 20 * kills)
+
+    async def kill_reader(self, kills: int) -> None:
+        room, _ = await self.shared_room(history=True)
+        chance = random.Random(3)
+        receipts: list[asyncio.Task[unibus.Receipt]] = []
+        read: list[int] = []
+
+        async def publish() -> None:
+            began = time.monotonic()
+            while True:
+                receipts.append(asyncio.create_task(room.publish(str(len(receipts)))))
+                await asyncio.sleep(began + len(receipts) / 100 - time.monotonic())
+
+        publisher = asyncio.create_task(publish())
+        self.addCleanup(publisher.cancel)
+        for killed in range(kills + 1):
+            if killed == kills:
+                publisher.cancel()
+            async with program(ROOT / "examples/follow.py", room.id) as reader:
+                last = len(receipts) - 1 + (chance.randrange(1, 150) if killed < kills else 0)
+                while not read or read[-1] < last:
+                    read.append(int(await next_line(reader)))
+                reader.kill()
+                read.extend(map(int, (await reader.communicate())[0].split()))
+        await asyncio.gather(*receipts)
+        print(f"\n{kills} kills: {len(receipts)} published, {len(read)} read", file=sys.stderr)
+        self.assertEqual(list(dict.fromkeys(read)), list(range(len(receipts))))
+        self.assertEqual(read.count(0), 1, "the saved position has not moved")
