@@ -19,6 +19,8 @@ _log = logging.getLogger("unibus")
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
 
 _PROTOCOL = 1
+_HANDOVER_SECONDS = 10.0
+_CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work"})
 _STREAMS = _LISTENERS | {"history", "call"}
 _PARTS = frozenset({"send", "finish"})
@@ -32,6 +34,7 @@ class Exchange:
         self.method = method
         self.unwritten = line
         self.size = len(line)
+        self.awaited = False
         self.opened = False
         self.cancelled = False
         self.items: deque[Json] = deque()
@@ -64,17 +67,18 @@ class Exchange:
             self._changed.clear()
             await self._changed.wait()
 
-    async def until_open(self) -> None:
-        await self.until(lambda: self.opened)
-        if not self.opened:
-            self.check()
+    async def at_most(self, seconds: float, condition: Callable[[], object] = lambda: False) -> None:
+        """Waits like `until`, but gives up in silence."""
+        if not (self.ended or condition()):
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(self.until(condition), seconds)
 
 
 class Gateway:
     """One gateway process and its open exchanges.
 
     Its output is always read, since the gateway sends only a window ahead of the acknowledgements. Requests wait here, in order, while the
-    gateway has as many as it takes. They also wait while an earlier listener is not yet in effect, so that it sees what they cause.
+    gateway has as many as it takes. They also wait for an earlier listener that the program did not await, so that it sees what they cause.
     """
 
     def __init__(self) -> None:
@@ -105,9 +109,13 @@ class Gateway:
         return hello
 
     async def close(self) -> None:
-        """Ends the process. Requests that it has are still answered."""
+        """Hands over the publishes that wait here, and ends the process, which still answers what it can."""
         self._failure = self._failure or GatewayError("closed", "the bus is closed")
-        await self._process.stop()
+        try:
+            if last := next((each for each in reversed(self._requests) if each.method == "publish"), None):
+                await last.at_most(_HANDOVER_SECONDS, lambda: not last.unwritten)
+        finally:
+            await self._process.stop()
 
     def kill(self) -> None:
         self._process.kill()
@@ -126,6 +134,23 @@ class Gateway:
             raise
         exchange.check()
         return exchange.result or {}
+
+    async def until_open(self, exchange: Exchange) -> None:
+        exchange.awaited = True
+        self._opening.discard(exchange.id)
+        self._write_waiting()
+        try:
+            await exchange.until(lambda: exchange.opened)
+        except asyncio.CancelledError:
+            self.cancel(exchange)
+            raise
+        if not exchange.opened:
+            exchange.check()
+
+    async def end(self, exchange: Exchange) -> None:
+        """Cancels, and waits until the gateway has done so."""
+        self.cancel(exchange)
+        await exchange.at_most(_CANCEL_SECONDS)
 
     def begin(self, method: str, params: Json) -> Exchange:
         if self._failure:
@@ -157,7 +182,7 @@ class Gateway:
         exchange.cancelled = True
         if exchange.id in self._open or exchange.id in self._incoming:
             self._process.write(_line({"method": "cancel", "params": {"stream": exchange.id}}))
-        elif not exchange.ended:
+        elif exchange.unwritten and not exchange.ended:
             self._queue_of(exchange).remove(exchange)
             exchange.fail(UnibusError("cancelled", "cancelled before it was sent"))
             self._write_waiting()
@@ -192,7 +217,7 @@ class Gateway:
                 self._open[exchange.id] = exchange
                 self._open_bytes += exchange.size
                 self._open_streams += exchange.method in _STREAMS
-                if exchange.method in _LISTENERS:
+                if exchange.method in _LISTENERS and not exchange.awaited:
                     self._opening.add(exchange.id)
                 self._process.write(exchange.unwritten)
                 exchange.unwritten = b""

@@ -11,6 +11,7 @@ import signal
 import subprocess
 from collections import deque
 from collections.abc import Callable, Sequence
+from typing import cast
 
 from ._errors import GatewayError
 
@@ -57,10 +58,10 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         try:
             self._input, _ = await self._loop.connect_write_pipe(asyncio.Protocol, pipe)
             # In a session of its own the gateway gets no Ctrl-C from the terminal, so the program can still use it while it ends.
-            self._child, _ = await self._loop.subprocess_exec(
+            await self._loop.subprocess_exec(
                 lambda: self, *command, stdin=theirs, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True
             )
-        except (FileNotFoundError, NotADirectoryError, PermissionError) as error:
+        except OSError as error:
             raise GatewayError(
                 "gateway-missing",
                 f"cannot run {command[0]!r}: {error.strerror}. This package needs the command `unibus`: install its tarball or Debian "
@@ -86,6 +87,9 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         if self._child and not self._exited.is_set():
             with contextlib.suppress(ProcessLookupError, PermissionError):
                 os.killpg(self._child.get_pid(), signal.SIGKILL)  # the group, since `executable` may be a script around it
+
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        self._child = cast("asyncio.SubprocessTransport", transport)
 
     def pipe_data_received(self, fd: int, data: bytes) -> None:
         *ends, rest = data.split(b"\n")

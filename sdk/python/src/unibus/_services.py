@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import contextvars
 import logging
 import time
@@ -105,16 +104,10 @@ class Service:
         self._exchange = gateway.begin(method, offer)
         self._exchange.on_item = self._on_item
         self._exchange.on_error = self._on_error
-        self._awaited = False
         owner.add(self)
 
     def __await__(self) -> Generator[Any, None, Service]:
-        self._awaited = True
-        try:
-            yield from self._exchange.until_open().__await__()
-        except asyncio.CancelledError:
-            self._gateway.cancel(self._exchange)
-            raise
+        yield from self._gateway.until_open(self._exchange).__await__()
         return self
 
     async def __aenter__(self) -> Service:
@@ -134,11 +127,9 @@ class Service:
         await self._close(grace, asyncio.current_task())
 
     async def _close(self, grace: float, closer: asyncio.Task[Any] | None) -> None:
-        self._gateway.cancel(self._exchange)
         spared = {closer}  # a handler may close its own service
         try:
-            with contextlib.suppress(asyncio.TimeoutError):
-                await asyncio.wait_for(self._exchange.until(), GRACE_SECONDS)
+            await self._gateway.end(self._exchange)
             if running := self._tasks - spared:
                 await asyncio.wait(running, timeout=grace)
         finally:
@@ -161,7 +152,7 @@ class Service:
         self._retire()
 
     def _on_error(self, error: UnibusError) -> None:
-        is_told = self._exchange.cancelled or isinstance(error, GatewayError) or (self._awaited and not self._exchange.opened)
+        is_told = self._exchange.cancelled or isinstance(error, GatewayError) or (self._exchange.awaited and not self._exchange.opened)
         if not is_told:
             _log.error("the service %r has ended: %s", self.name, error)
         self._retire()

@@ -72,11 +72,7 @@ class Stream(Generic[_T]):
         self._in_block = False
 
     def __await__(self: _StreamT) -> Generator[Any, None, _StreamT]:
-        try:
-            yield from self._exchange.until_open().__await__()
-        except BaseException:
-            self._gateway.abandon(self._exchange)
-            raise
+        yield from self._gateway.until_open(self._exchange).__await__()
         return self
 
     async def __aenter__(self: _StreamT) -> _StreamT:
@@ -98,8 +94,7 @@ class Stream(Generic[_T]):
 
     async def aclose(self) -> None:
         """Ends the stream, without confirming the last message."""
-        self._gateway.cancel(self._exchange)
-        await self._exchange.until()
+        await self._gateway.end(self._exchange)
 
     def __del__(self) -> None:
         self._gateway.abandon(self._exchange)
