@@ -152,7 +152,8 @@ class Call(ReplyStream):
         await exchange.until(lambda: not exchange.unwritten)
         try:
             await self._gateway.request(method, {"stream": exchange.id, **_wire.payload(content)})
-        except UnibusError:
+        except UnibusError as error:
             exchange.check()  # the end of the call is the better reason
-            if content is not None or not exchange.ended:  # a worker may reply before its caller has finished
+            is_over = exchange.ended or error.code in ("ended", "unknown-stream")
+            if content is not None or not is_over:  # a worker may reply before its caller has finished
                 raise
