@@ -7,13 +7,13 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** The URL of {@code serve --http}, and the addresses below it that a caller may reach. */
-record HttpTarget(URI url) {
+/** The URL of a server that a command offers with {@code --http}, and the addresses below it that a caller may reach. */
+public record HttpTarget(URI url) {
     /** Matches a decoded path that some server would resolve upwards, also after decoding it again. */
     private static final Pattern AMBIGUOUS = Pattern.compile("\\.\\.|//|[\\\\%\\p{Cntrl}\\uFFFD]");
 
     /** Converts the option's value. Its errors do not repeat the URL, which may hold a secret. */
-    static final class Converter implements ITypeConverter<HttpTarget> {
+    public static final class Converter implements ITypeConverter<HttpTarget> {
         @Override
         public HttpTarget convert(String text) {
             return parse(text)

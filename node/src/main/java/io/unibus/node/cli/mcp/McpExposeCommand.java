@@ -3,18 +3,18 @@ package io.unibus.node.cli.mcp;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.mcp.ExposedServer;
 import io.unibus.mcp.McpService;
+import io.unibus.mcp.http.HttpExposure;
 import io.unibus.mcp.stdio.StdioServer;
 import io.unibus.node.cli.call.BusRoomCommand;
+import io.unibus.node.cli.call.HttpTarget;
 import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.peer.StderrNotices;
-import io.unibus.node.cli.terminal.ProcessSignals;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  unibus mcp expose team files -- npx -y @modelcontextprotocol/server-filesystem /srv/docs",
-            "  unibus mcp expose team db --allow Alice --concurrency 2 -- ./db-server"
+            "  unibus mcp expose team db --allow Alice --concurrency 2 -- ./db-server",
+            "  unibus mcp expose team wiki --http http://127.0.0.1:8000/mcp"
         })
 final class McpExposeCommand extends BusRoomCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name that clients use.")
@@ -47,6 +48,13 @@ final class McpExposeCommand extends BusRoomCommand {
             paramLabel = "COMMAND",
             description = "The server's program and its arguments, after --.")
     private List<String> command = List.of();
+
+    @Option(
+            names = "--http",
+            paramLabel = "URL",
+            converter = HttpTarget.Converter.class,
+            description = "Relay to the Streamable HTTP server at this URL, instead of starting a command.")
+    private @Nullable HttpTarget http;
 
     @Option(
             names = "--concurrency",
@@ -66,15 +74,27 @@ final class McpExposeCommand extends BusRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
+        if (command.isEmpty() == (http == null)) {
+            throw new ParameterException(spec.commandLine(), "name the server: either -- COMMAND or --http URL");
+        }
         StderrNotices notices = notices();
-        ServiceOffer offer = offer(McpService.Form.STDIO);
-        expose(identity, notices, offer, stdioServer(offer, notices));
+        if (http == null) {
+            ServiceOffer offer = stdioOffer();
+            expose(identity, notices, List.of(offer), stdioServer(offer, notices));
+        } else {
+            HttpExposure server = new HttpExposure(http.url(), clients(), notices::tell);
+            expose(identity, notices, server.offers(new McpService(name, McpService.Form.HTTP), description), server);
+        }
     }
 
-    private ServiceOffer offer(McpService.Form form) {
-        return ServiceOffer.named(new McpService(name, form).service())
+    private ServiceOffer stdioOffer() {
+        return ServiceOffer.named(new McpService(name, McpService.Form.STDIO).service())
                 .description(description)
-                .concurrency((int) Math.min(concurrency, Integer.MAX_VALUE));
+                .concurrency(clients());
+    }
+
+    private int clients() {
+        return (int) Math.min(concurrency, Integer.MAX_VALUE);
     }
 
     private ExposedServer stdioServer(ServiceOffer offer, StderrNotices notices) {
@@ -86,30 +106,25 @@ final class McpExposeCommand extends BusRoomCommand {
     }
 
     /** Serves until a signal comes or the room is lost, and closes the server. */
-    private void expose(Identity identity, StderrNotices notices, ServiceOffer offer, ExposedServer server) {
+    private void expose(Identity identity, StderrNotices notices, List<ServiceOffer> offers, ExposedServer server) {
         inRoom(identity, notices, (bus, room) -> {
-            AtomicReference<@Nullable RuntimeException> loss = new AtomicReference<>();
-            notices.onEnd((lost, reason) -> {
-                loss.set(reason);
-                bus.stop();
-            });
+            List<ServiceHandle> offered = new ArrayList<>();
             try (server) {
-                serve(bus, room, allowed.isEmpty() ? offer : offer.allow(members(room, allowed)), server);
-            }
-            RuntimeException reason = loss.get();
-            if (reason != null) {
-                throw reason;
+                try {
+                    ServingLoop.run(bus, notices, () -> {
+                        offers.forEach(offer -> offered.add(room.serve(limited(offer, room), server)));
+                        err().println("exposing " + name + " in "
+                                + room.subject().value());
+                        err().flush();
+                    });
+                } finally {
+                    offered.forEach(ServiceHandle::close);
+                }
             }
         });
     }
 
-    private void serve(UnibusClient bus, BusRoom room, ServiceOffer offer, ExposedServer server) {
-        List.of("TERM", "INT").forEach(signal -> ProcessSignals.handle(signal, bus::stop));
-        ServiceHandle offered = room.serve(offer, server);
-        try (offered) {
-            err().println("exposing " + name + " in " + room.subject().value());
-            err().flush();
-            bus.run();
-        }
+    private ServiceOffer limited(ServiceOffer offer, BusRoom room) {
+        return allowed.isEmpty() ? offer : offer.allow(members(room, allowed));
     }
 }

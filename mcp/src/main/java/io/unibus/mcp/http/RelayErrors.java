@@ -1,0 +1,58 @@
+package io.unibus.mcp.http;
+
+import io.unibus.client.CallException;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.MalformedJsonException;
+import java.util.Optional;
+
+/** The failures of an exchange that are not the server's own answer, as HTTP statuses and JSON-RPC errors. */
+final class RelayErrors {
+    static final String BAD_REQUEST = "bad-request";
+    static final String UNKNOWN_SESSION = "unknown-session";
+    static final String TOO_MANY_STREAMS = "too-many-streams";
+    static final String SERVER_DOWN = "server-down";
+    static final String REDIRECTED = "redirected";
+
+    /** The first number that JSON-RPC leaves to implementations. */
+    private static final long SERVER_ERROR = -32000;
+
+    private RelayErrors() {}
+
+    /** Returns the failure whose status makes a client begin a new session. */
+    static CallException unknownSession() {
+        return new CallException(
+                UNKNOWN_SESSION, "the session has ended, or is another member's: initialize a new one");
+    }
+
+    static int statusOf(CallException failure) {
+        return switch (failure.code()) {
+            case BAD_REQUEST -> 400;
+            case CallException.NOT_ALLOWED, CallException.REMOVED -> 403;
+            case UNKNOWN_SESSION -> 404;
+            case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE, CallException.BUSY, TOO_MANY_STREAMS -> 503;
+            case CallException.DEADLINE, CallException.PEER_LOST -> 504;
+            default -> 502;
+        };
+    }
+
+    /** Returns the id of a body that is a JSON-RPC request. */
+    static Optional<Json> idOf(byte[] body) {
+        try {
+            return Json.parse(body) instanceof JsonMap message
+                            && message.get("method").isPresent()
+                    ? message.get("id")
+                    : Optional.empty();
+        } catch (MalformedJsonException e) {
+            return Optional.empty();
+        }
+    }
+
+    static JsonMap response(Json id, CallException failure) {
+        JsonMap error = Json.object()
+                .with("code", SERVER_ERROR)
+                .with("message", "unibus: " + failure.getMessage())
+                .with("data", Json.object().with("code", failure.code()));
+        return Json.object().with("jsonrpc", "2.0").with("id", id).with("error", error);
+    }
+}

@@ -1,0 +1,80 @@
+package io.unibus.node.cli.mcp;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.McpPrograms;
+import io.unibus.node.cli.call.ServiceScene;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the official conformance suite against a server, directly and through the two commands. */
+@Tag("long")
+@Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("NullAway.Init")
+final class McpConformanceIT {
+    private static final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private static McpPrograms programs;
+    private static Path token;
+    private static String direct;
+    private static String throughRoom;
+
+    @BeforeAll
+    @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    static void start(@TempDir Path directory) throws IOException, InterruptedException {
+        programs = McpPrograms.install("conformance");
+        Process fixture = new ProcessBuilder(programs.command("conformance/fixture-server.mjs"))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        opened.push(fixture::destroyForcibly);
+        ServiceScene scene = new ServiceScene(directory);
+        opened.push(scene);
+        direct = fixture.inputReader(UTF_8).readLine();
+        token = directory.resolve("token");
+
+        Process expose = scene.start("bob", "mcp expose team fixture --allow Alice --http " + direct);
+        Process connect =
+                scene.start("alice", "mcp connect team fixture --from Bob --http 127.0.0.1:0 --token-file " + token);
+
+        assertThat(expose.errorReader(UTF_8).readLine()).isEqualTo("exposing fixture in team");
+        String ready = connect.inputReader(UTF_8).readLine();
+        assertThat(ready).matches("mcp ready http=http://127.0.0.1:\\d+/mcp");
+        throughRoom = ready.substring(ready.indexOf('=') + 1);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2025-11-25, 44", "2026-07-28, 164"})
+    void suiteGivesTheSameResultsThroughARoom(String revision, int passing) throws IOException, InterruptedException {
+        String expected = programs.run("conformance/run-suite.mjs", revision, direct);
+        String relayed = programs.run("conformance/run-suite.mjs", revision, throughRoom, token.toString());
+
+        assertThat(checks(expected, "SUCCESS")).as(expected).hasSize(passing);
+        assertThat(checks(expected, "FAILURE"))
+                .as("the fixture lacks only the optional extension for tasks")
+                .allMatch(check -> check.startsWith("FAILURE tasks-"));
+        assertThat(checks(relayed, "[A-Z]+")).as(relayed).isEqualTo(checks(expected, "[A-Z]+"));
+    }
+
+    private static List<String> checks(String output, String status) {
+        return output.lines()
+                .filter(line -> line.matches(status + " \\S+ \\S+"))
+                .toList();
+    }
+}

@@ -1,0 +1,408 @@
+package io.unibus.node.cli.mcp;
+
+import static io.unibus.node.cli.call.ServiceScene.SOON;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
+import io.unibus.client.Identity;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.gateway.loopback.Exchange;
+import io.unibus.gateway.loopback.LoopbackAddress;
+import io.unibus.gateway.loopback.LoopbackServer;
+import io.unibus.mcp.McpService;
+import io.unibus.mcp.RemoteServer;
+import io.unibus.mcp.http.HttpExposure;
+import io.unibus.mcp.http.HttpRelay;
+import io.unibus.node.cli.call.ServiceScene;
+import io.unibus.protocol.Endpoint;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Sends HTTP through both ends of the bridge and a node. Bob exposes the servers. */
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("NullAway.Init")
+final class McpOverHttpIT {
+    private static final String REQUEST = "{\"jsonrpc\":\"2.0\",\"id\":7,\"method\":\"tools/call\"}";
+    private static final String SESSION = "Mcp-Session-Id";
+    private static final AtomicInteger names = new AtomicInteger();
+    private static final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static ServiceScene scene;
+    private static Path state;
+    private static Endpoint bob;
+
+    private final McpService service = new McpService("server" + names.incrementAndGet(), McpService.Form.HTTP);
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private final List<String> log = new CopyOnWriteArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        scene = new ServiceScene(directory);
+        state = directory.resolve("state");
+        bob = Identity.load(directory.resolve("bob.seed")).endpoint();
+    }
+
+    @AfterAll
+    static void stop() {
+        scene.close();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    @Test
+    void onlyTheProtocolsHeadersCrossAndOnlyToTheExposedUrl() throws Exception {
+        BlockingQueue<Map<String, String>> seen = new LinkedBlockingQueue<>();
+        expose(exchange -> {
+            seen.add(exchange.headers());
+            exchange.setHeader("Set-Cookie", "a=b");
+            exchange.setHeader("Mcp-Protocol-Version", "2026-07-28");
+            exchange.respond(418, "text/plain", (exchange.path() + "?" + exchange.query()).getBytes(UTF_8));
+        });
+        URI url = connect(scene.alice);
+
+        HttpResponse<String> response = post(
+                url.resolve("/mcp?admin=1"),
+                "Authorization",
+                "Bearer a",
+                "Cookie",
+                "a=b",
+                "Mcp-Param-A+B",
+                "c",
+                "Last-Event-ID",
+                "3");
+
+        assertThat(seen.take())
+                .containsEntry("mcp-param-a+b", "c")
+                .containsEntry("last-event-id", "3")
+                .doesNotContainKeys("authorization", "cookie");
+        assertThat(response.statusCode()).isEqualTo(418);
+        assertThat(response.body()).isEqualTo("/exposed?key=1");
+        assertThat(response.headers().map())
+                .containsKeys("content-type", "mcp-protocol-version")
+                .doesNotContainKey("set-cookie");
+        assertThat(post(url.resolve("/admin")).statusCode()).isEqualTo(404);
+        assertThat(send(HttpRequest.newBuilder(url).PUT(BodyPublishers.noBody()))
+                        .statusCode())
+                .isEqualTo(405);
+        assertThat(seen).isEmpty();
+    }
+
+    @Test
+    void workerDropsOtherHeadersOfACallerWithoutTheBridge() throws Exception {
+        expose(exchange -> exchange.respond(
+                200, "text/plain", exchange.headers().toString().getBytes(UTF_8)));
+        String head =
+                "{\"method\":\"GET\",\"length\":0,\"headers\":{\"cookie\":\"a\",\"Authorization\":\"b\",\"accept\":\"c\"}}\n";
+
+        assertThat(scene.alice.request(service.service(), head).text())
+                .contains("accept=c")
+                .doesNotContain("cookie", "authorization");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "hello",
+                "[]\n",
+                "{\"method\":\"PUT\",\"length\":0}\n",
+                "{\"method\":\"POST\",\"length\":-1}\n",
+                "{\"method\":\"GET\",\"length\":0,\"headers\":{\"accept\":\"a\\r\\nCookie: b\"}}\n"
+            })
+    void workerRefusesAMalformedHead(String head) throws IOException {
+        expose(exchange -> exchange.respond(200));
+
+        assertThatExceptionOfType(CallException.class)
+                .isThrownBy(() -> scene.alice.request(service.service(), head))
+                .extracting(CallException::code)
+                .isEqualTo("bad-request");
+    }
+
+    @Test
+    void largeBodiesArriveWhole() throws Exception {
+        expose(exchange ->
+                exchange.respond(200, "application/json", exchange.body().readAllBytes()));
+        byte[] body = new byte[3 << 20];
+        new Random(1).nextBytes(body);
+        HttpRequest request = HttpRequest.newBuilder(connect(scene.alice))
+                .POST(BodyPublishers.ofByteArray(body))
+                .build();
+
+        assertThat(http.send(request, BodyHandlers.ofByteArray()).body()).isEqualTo(body);
+    }
+
+    @Test
+    void headersAndEachEventArriveBeforeTheNextIsMade() throws Exception {
+        Semaphore mayGoOn = new Semaphore(0);
+        expose(exchange -> {
+            startEvents(exchange);
+            for (int i = 0; i < 3; i++) {
+                mayGoOn.acquire();
+                exchange.write(("data: " + i + "\n").getBytes(UTF_8));
+            }
+        });
+
+        BufferedReader events = new BufferedReader(new InputStreamReader(
+                open(HttpRequest.newBuilder(connect(scene.alice))).body(), UTF_8));
+
+        for (int i = 0; i < 3; i++) {
+            mayGoOn.release();
+            assertThat(events.readLine()).isEqualTo("data: " + i);
+        }
+        assertThat(events.readLine()).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clientThatClosesEndsTheExchangeAtTheServer(boolean afterTheHeaders) throws Exception {
+        CountDownLatch arrived = new CountDownLatch(1);
+        CountDownLatch gone = new CountDownLatch(1);
+        expose(exchange -> {
+            exchange.onGone(gone::countDown);
+            if (afterTheHeaders) {
+                startEvents(exchange);
+            }
+            arrived.countDown();
+            gone.await();
+        });
+        URI url = connect(scene.alice);
+
+        try (Socket client = new Socket(url.getHost(), url.getPort())) {
+            client.getOutputStream()
+                    .write(("GET /mcp HTTP/1.1\r\nHost: " + url.getAuthority() + "\r\n\r\n").getBytes(UTF_8));
+            arrived.await();
+            if (afterTheHeaders) {
+                assertThat(client.getInputStream().read()).isEqualTo('H');
+            }
+        }
+
+        assertThat(gone.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(log).isEmpty();
+    }
+
+    @Test
+    void sessionIsItsCallersUntilItIsDeleted() throws Exception {
+        expose(withSessions("one"));
+        URI url = connect(scene.alice);
+        String session = post(url).headers().firstValue(SESSION).orElseThrow();
+
+        assertError(post(connect(scene.bob), SESSION, session), 404, "unknown-session");
+        assertError(post(url, SESSION, "1"), 404, "unknown-session");
+        assertThat(post(connect(scene.alice), SESSION, session).body()).isEqualTo("one 1");
+        assertThat(send(HttpRequest.newBuilder(url).header(SESSION, session).DELETE())
+                        .statusCode())
+                .isEqualTo(204);
+        assertError(post(url, SESSION, session), 404, "unknown-session");
+    }
+
+    @Test
+    void sessionSticksToItsWorkerAndEndsWithIt() throws Exception {
+        AutoCloseable first = expose(withSessions("first"));
+        URI url = connect(scene.alice);
+        String session = post(url).headers().firstValue(SESSION).orElseThrow();
+        Process second =
+                scene.start("bob", "mcp expose team " + service.name() + " --http " + listen(withSessions("second")));
+        opened.push(second::destroyForcibly);
+        assertThat(second.errorReader(UTF_8).readLine()).startsWith("exposing");
+        while (!post(url).body().startsWith("second")) {
+            assertThat(second.isAlive()).isTrue();
+        }
+
+        for (int i = 0; i < 20; i++) {
+            assertThat(post(url, SESSION, session).body()).isEqualTo("first 1");
+        }
+        first.close();
+
+        assertError(post(url, SESSION, session), 404, "unknown-session");
+        assertThat(post(url).body()).startsWith("second");
+    }
+
+    @Test
+    void listeningClientsLeaveRoomForRequests() throws Exception {
+        expose(exchange -> {
+            if (exchange.method().equals("GET")) {
+                startEvents(exchange);
+                new CountDownLatch(1).await();
+            }
+            exchange.respond(202);
+        });
+        URI url = connect(scene.alice);
+        assertThat(open(HttpRequest.newBuilder(url)).statusCode()).isEqualTo(200);
+        assertThat(open(HttpRequest.newBuilder(url)).statusCode()).isEqualTo(200);
+
+        assertThat(send(HttpRequest.newBuilder(url)).statusCode()).isEqualTo(503);
+        assertError(post(url, "Mcp-Method", "subscriptions/listen"), 503, "too-many-streams");
+        assertThat(post(url).statusCode()).isEqualTo(202);
+    }
+
+    @Test
+    void redirectIsNotFollowed() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        expose(exchange -> {
+            requests.incrementAndGet();
+            exchange.setHeader("Location", "/elsewhere");
+            exchange.respond(307);
+        });
+
+        assertError(post(connect(scene.alice)), 502, "redirected");
+        assertThat(requests).hasValue(1);
+        assertThat(log).singleElement().asString().contains("final URL");
+    }
+
+    @Test
+    void missingWorkerAndMissingServerAreErrorsOfTheRequest() throws Exception {
+        URI url = connect(scene.alice);
+        assertError(post(url), 503, "no-worker");
+
+        URI closed = listen(exchange -> exchange.respond(200));
+        opened.pop().close();
+        exposeUrl(closed);
+
+        assertError(post(url), 502, "server-down");
+    }
+
+    @Test
+    void brokenStreamFailsItsRequestAndIsNotTakenForWhole() throws Exception {
+        Semaphore mayBreak = new Semaphore(0);
+        expose(exchange -> {
+            startEvents(exchange);
+            exchange.write("data: {\"json".getBytes(UTF_8));
+            mayBreak.acquire();
+            exchange.abort();
+        });
+        URI url = connect(scene.alice);
+        InputStream ofRequest = open(HttpRequest.newBuilder(url).POST(BodyPublishers.ofString(REQUEST)))
+                .body();
+        InputStream ofListener = open(HttpRequest.newBuilder(url)).body();
+
+        mayBreak.release(2);
+
+        assertThat(new String(ofRequest.readAllBytes(), UTF_8))
+                .contains("\n\nevent: message\ndata: {\"jsonrpc\":\"2.0\",\"id\":7,\"error\":")
+                .endsWith("}\n\n");
+        assertThatIOException().isThrownBy(ofListener::readAllBytes);
+    }
+
+    @Test
+    void workerThatStopsFailsItsOpenRequests() throws Exception {
+        AutoCloseable worker = expose(exchange -> {
+            startEvents(exchange);
+            new CountDownLatch(1).await();
+        });
+        InputStream events = open(HttpRequest.newBuilder(connect(scene.alice)).POST(BodyPublishers.ofString(REQUEST)))
+                .body();
+
+        worker.close();
+
+        assertThat(new String(events.readAllBytes(), UTF_8)).contains("\"id\":7", "\"code\":\"cancelled\"");
+    }
+
+    private static void startEvents(Exchange exchange) throws IOException {
+        exchange.body().transferTo(OutputStream.nullOutputStream());
+        exchange.setHeader("Content-Type", "text/event-stream");
+        exchange.start(200);
+    }
+
+    /** Returns a server that numbers its sessions, and answers with its name and the session. */
+    private static LoopbackServer.Handler withSessions(String name) {
+        AtomicInteger sessions = new AtomicInteger();
+        return exchange -> {
+            String session = exchange.header(SESSION).orElseGet(() -> Integer.toString(sessions.incrementAndGet()));
+            if (exchange.method().equals("DELETE")) {
+                exchange.respond(204);
+            } else {
+                exchange.setHeader(SESSION, session);
+                exchange.respond(200, "text/plain", (name + " " + session).getBytes(UTF_8));
+            }
+        };
+    }
+
+    private static void assertError(HttpResponse<String> response, int status, String code) {
+        assertThat(response.body())
+                .startsWith("{\"jsonrpc\":\"2.0\",\"id\":7,\"error\":")
+                .contains("\"code\":\"" + code + "\"");
+        assertThat(response.statusCode()).isEqualTo(status);
+    }
+
+    private URI listen(LoopbackServer.Handler handler) throws IOException {
+        LoopbackServer server =
+                LoopbackServer.start(LoopbackAddress.parse("127.0.0.1:0"), HttpRelay.LIMITS, anybody -> {}, handler);
+        opened.push(server);
+        return URI.create(server.url() + HttpRelay.PATH);
+    }
+
+    private AutoCloseable expose(LoopbackServer.Handler server) throws IOException {
+        return exposeUrl(listen(server).resolve("/exposed?key=1"));
+    }
+
+    private AutoCloseable exposeUrl(URI url) {
+        HttpExposure exposure = new HttpExposure(url, 2, log::add);
+        List<ServiceHandle> offered = exposure.offers(service, "").stream()
+                .map(offer -> scene.bob.serve(offer, exposure))
+                .toList();
+        AutoCloseable worker = () -> {
+            offered.forEach(ServiceHandle::close);
+            exposure.close();
+        };
+        opened.push(worker);
+        return worker;
+    }
+
+    private URI connect(BusRoom room) throws IOException {
+        return listen(new HttpRelay(new RemoteServer(room, service, List.of(bob), state), service));
+    }
+
+    private HttpResponse<InputStream> open(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<InputStream> response = http.send(request.build(), BodyHandlers.ofInputStream());
+        opened.push(response.body());
+        return response;
+    }
+
+    private static HttpResponse<String> post(URI url, String... headers) throws IOException, InterruptedException {
+        HttpRequest.Builder request = HttpRequest.newBuilder(url).POST(BodyPublishers.ofString(REQUEST));
+        return send(headers.length == 0 ? request : request.headers(headers));
+    }
+
+    private static HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        return http.send(request.build(), BodyHandlers.ofString());
+    }
+}
