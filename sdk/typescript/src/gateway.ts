@@ -4,7 +4,7 @@ import { GatewayError, UnibusError } from './errors.js';
 import { GatewayProcess, type Launch } from './process.js';
 import type { Abortable } from './types.js';
 import { deferred, onAbort, settled } from './waiting.js';
-import { decode, decodeError, encode, type Fields, isObject, isReceived, type WireError } from './wire.js';
+import { decode, decodeError, encode, type Fields, isObject, type WireError } from './wire.js';
 
 const PROTOCOL = 1;
 /** How long closing waits for the turn of requests that are still queued. */
@@ -106,7 +106,8 @@ export class Gateway {
     try {
       return decode(await promise);
     } catch (error) {
-      if (isReceived(error)) Error.captureStackTrace(error); // shows the caller in place of the pipe's reader
+      // Shows the caller in place of the pipe's reader.
+      if (error instanceof UnibusError && error !== params.signal?.reason) Error.captureStackTrace(error);
       throw error;
     } finally {
       stopListening();

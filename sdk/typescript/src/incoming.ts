@@ -3,7 +3,7 @@ import { CallError, UnibusError } from './errors.js';
 import type { Gateway } from './gateway.js';
 import { Inbox } from './inbox.js';
 import type { Body, Content, Instance } from './types.js';
-import { decode, encodeBody, type Fields, isObject, isReceived } from './wire.js';
+import { decode, encodeBody, type Fields, isObject } from './wire.js';
 
 /** Any member can call, so what is read whole has a limit. */
 const WHOLE_BYTES = 16 * 1024 * 1024;
@@ -110,14 +110,14 @@ export class IncomingStream {
 
   async #finishWith(error: unknown, report: (error: unknown) => void): Promise<void> {
     if (this.#isDueToEnd(error)) return;
-    // The error of a call that the handler has made itself is about that call: its `no-worker` would mislead this one's caller.
-    const isForCaller = error instanceof CallError && !isReceived(error);
+    // A `no-worker` or `deadline` of a call that the handler has made itself would mislead this one's caller.
+    const isForCaller = error instanceof CallError && error.ran === 'yes';
     if (!isForCaller) report(error);
-    const { code, message } = isForCaller ? error : { code: 'failed', message: error instanceof Error ? error.name : 'Error' };
+    const { code, message } = isForCaller ? error : { code: 'failed', message: `the handler has failed with ${nameOf(error)}` };
     try {
       await this.#say('finish', { error: { code, message } });
     } catch (refusal) {
-      if (isForCaller) await this.#finishWith(refusal, report);
+      if (isForCaller && !(refusal instanceof CallError)) await this.#finishWith(refusal, report);
       else this.cancel('The handler has failed');
     }
   }
@@ -149,6 +149,12 @@ async function readWhole(parts: AsyncIterable<Content>): Promise<Uint8Array> {
     chunks.push(data);
   }
   return new Uint8Array(Buffer.concat(chunks));
+}
+
+/** Leaves out the message, which may hold secrets of the worker. */
+function nameOf(error: unknown): string {
+  if (error instanceof CallError) return `a call that ended as ${error.code}`;
+  return error instanceof Error ? error.name : typeof error;
 }
 
 function isAsyncIterable(value: unknown): value is AsyncIterable<Body> {

@@ -11,7 +11,6 @@ export interface WireError {
 }
 
 const utf8 = new TextEncoder();
-const received = new WeakSet<Error>();
 
 /** Gives params the protocol's names, and leaves out the signal. */
 export function encode(params: object): Fields {
@@ -68,13 +67,7 @@ function withBytes(fields: Fields, data: Uint8Array): Omit<Content, 'type'> {
 
 export function decodeError({ message, data: { code = 'internal', ran, status } = {} }: WireError): UnibusError {
   const error = ran ? new CallError(code, message, { ran }) : new UnibusError(code, message);
-  received.add(error);
   return status ? Object.assign(error, { status }) : error;
-}
-
-/** Tells an error that the gateway has sent from one that the program has made. */
-export function isReceived(error: unknown): error is UnibusError {
-  return error instanceof Error && received.has(error);
 }
 
 export function isObject(value: unknown): value is Fields {

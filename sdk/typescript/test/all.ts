@@ -1,0 +1,6 @@
+// One process runs all suites, so that they share one node.
+import './messages.js';
+import './calls.js';
+import './rooms.js';
+import './lifetime.js';
+import './examples.js';

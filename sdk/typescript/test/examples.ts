@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { env, find, isGone, lastGateway, lineOf, packageRoot, sharedRoom, stop, test, until } from './fixture.js';
+
+const built = (name: string) => join(packageRoot, `build/examples/${name}.js`);
+const read = (path: string) => readFile(join(packageRoot, path), 'utf8');
+let room: ReturnType<typeof sharedRoom> | undefined;
+const teamChat = () => (room ??= sharedRoom('team.chat', { history: true }));
+
+test("the README's code is that of the examples", async () => {
+  const [first, second] = [...(await read('README.md')).matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
+
+  assert.equal(first, await read('examples/answer.ts'));
+  assert(second && (await read('examples/echo.ts')).includes(second));
+});
+
+test('ask gets its answer, and Ctrl-C ends program and gateway without a word', async (t) => {
+  await teamChat();
+  const answer = spawn(process.execPath, [built('answer')], { env, detached: true });
+  t.after(() => stop(answer, 'SIGKILL'));
+  await lineOf(answer, /^ready$/);
+  const gateway = await lastGateway();
+
+  const { stdout } = await promisify(execFile)(process.execPath, [built('ask')], { env: { ...env, UNIBUS_PROFILE: 'bob' } });
+  assert.equal(stdout, 'You asked: What broke the build? ');
+
+  let words = '';
+  answer.stderr.on('data', (chunk) => (words += chunk));
+  process.kill(-Number(answer.pid), 'SIGINT'); // as a terminal does: to the whole group
+  assert.deepEqual(await once(answer, 'exit'), [null, 'SIGINT']);
+  await until(() => isGone(gateway));
+  assert.equal(words, '');
+});
+
+test('echo answers what came before it, and leaves no gateway when it is killed', async (t) => {
+  const [, theirs] = await teamChat();
+  await using messages = await theirs.subscribe();
+  await theirs.publish('hello');
+  const echo = spawn(process.execPath, [built('echo')], { env, stdio: 'inherit' });
+  t.after(() => stop(echo, 'SIGKILL'));
+
+  assert.equal((await find(messages, ({ mine }) => !mine)).text, 'echo: hello');
+  const gateway = await lastGateway();
+  assert(!(await isGone(gateway)));
+  await stop(echo, 'SIGKILL');
+  await until(() => isGone(gateway));
+});

@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, join, resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { after, before, test as nodeTest, type TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { type Bus, type ConnectOptions, type CreateRoomOptions, connect, type Room, type Stream } from 'unibus';
+
+export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
+export const directory = await mkdtemp(join(tmpdir(), 'unibus-ts-'));
+const launcher = resolve(process.env.SDK_TEST_UNIBUS ?? join(packageRoot, '../../bin/unibus'));
+
+/** Has Alice's profile as the default, and a `unibus` on the PATH that notes its process id. */
+export const env = {
+  ...process.env,
+  PATH: `${directory}${delimiter}${process.env.PATH}`,
+  XDG_CONFIG_HOME: join(directory, 'config'),
+  XDG_STATE_HOME: join(directory, 'state'),
+  UNIBUS_PROFILE: undefined,
+  UNIBUS_IDENTITY: undefined,
+  UNIBUS_URL: undefined,
+  LAUNCHER: launcher,
+};
+
+export let alice: Bus;
+export let bob: Bus;
+/** The errors that Alice's handlers have reported. */
+export const reported: unknown[] = [];
+let node: ChildProcess | undefined;
+
+before(
+  async () => {
+    await script('unibus', 'echo $$ >"$0.pid"; exec "$LAUNCHER" "$@"');
+    const options = ['--http=127.0.0.1:0', '--nats=127.0.0.1:0', '--bus-auth=enforce'];
+    node = spawn(launcher, ['node', ...options], { cwd: directory, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    await lineOf(node, /^node ready/);
+    await shell('unibus invite --name alice --admin | unibus join');
+    alice = await open({ onError: (error) => reported.push(error) });
+    const { string } = await alice.createInvitationString('bob');
+    await shell('unibus join --profile bob "$1"', string);
+    bob = await open({ profile: 'bob' });
+  },
+  { timeout: 600_000 }, // the launcher may have to build the jar
+);
+
+after(async () => {
+  await Promise.all([alice?.close(), bob?.close()]);
+  if (node) await stop(node, 'SIGTERM');
+  await rm(directory, { recursive: true });
+});
+
+export function test(name: string, body: (t: TestContext) => Promise<void>): void {
+  void nodeTest(name, { timeout: 90_000 }, body);
+}
+
+export function open(options?: ConnectOptions): Promise<Bus> {
+  return connect({ env, log() {}, ...options });
+}
+
+/** Creates a room of Alice and Bob, and returns it as each of them has it. */
+export async function sharedRoom(subject: string, options?: CreateRoomOptions): Promise<[Room, Room]> {
+  const room = await alice.createRoom(subject, { name: 'alice', ...options });
+  await room.invite(bob.endpoint, { name: 'bob' });
+  return [room, await bob.room(room.roomId)];
+}
+
+export async function script(name: string, text: string): Promise<string> {
+  await writeFile(join(directory, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+  return join(directory, name);
+}
+
+async function shell(command: string, ...args: string[]): Promise<void> {
+  await promisify(execFile)('sh', ['-c', command, 'sh', ...args], { cwd: directory, env });
+}
+
+/** Waits for a line of standard output, and fails with standard error if it never comes. */
+export async function lineOf(child: ChildProcess, pattern: RegExp): Promise<void> {
+  let log = '';
+  child.stderr?.on('data', (chunk) => (log += chunk));
+  assert(child.stdout);
+  for await (const line of createInterface(child.stdout)) {
+    if (pattern.test(line)) return;
+  }
+  assert.fail(`No line matches ${pattern}:\n${log}`);
+}
+
+export async function stop(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+  if (child.kill(signal)) await once(child, 'exit');
+}
+
+export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
+  const deadline = performance.now() + 60_000;
+  while (!(await condition())) {
+    assert(performance.now() < deadline, `Still false: ${condition}`);
+    await sleep(10);
+  }
+}
+
+export async function next<T>(stream: Stream<T>): Promise<T> {
+  const { done, value } = await stream.next();
+  assert(!done, 'The stream has ended');
+  return value;
+}
+
+export async function find<T>(stream: Stream<T>, matches: (value: T) => boolean): Promise<T> {
+  for (;;) {
+    const value = await next(stream);
+    if (matches(value)) return value;
+  }
+}
+
+export async function texts(stream: AsyncIterable<{ text: string }>): Promise<string[]> {
+  const all = [];
+  for await (const { text } of stream) all.push(text);
+  return all;
+}
+
+/** Counts a zombie as gone: an orphan stays one where the first process of a container reaps nothing. */
+export async function isGone(pid: number): Promise<boolean> {
+  try {
+    return /\) Z /.test(await readFile(`/proc/${pid}/stat`, 'utf8'));
+  } catch {
+    return true;
+  }
+}
+
+/** Returns the process id of the gateway that was started last. */
+export async function lastGateway(): Promise<number> {
+  return Number(await readFile(join(directory, 'unibus.pid'), 'utf8'));
+}
