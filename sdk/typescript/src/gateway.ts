@@ -22,9 +22,10 @@ export interface Receiver {
 
 /**
  * The budget that a request waits for. Parts have their own, so that open requests cannot hold up the answers that they wait for.
- * Endless streams wait for none: it could be for ever, and the gateway's refusal says more.
+ * Endless streams wait for none: it could be for ever, and the gateway's refusal says more. Nor does a handler's answer, which
+ * the gateway always takes.
  */
-export type Lane = 'request' | 'part' | 'stream' | 'endless';
+export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer';
 
 export interface Hello {
   protocol: number;
@@ -90,8 +91,8 @@ export class Gateway {
     this.#lineBytes = lineBytes;
     this.#budgets = {
       request: new Budget((requests - streams) / 2, requestBytes / 4),
-      part: new Budget((requests - streams) / 2, requestBytes / 4),
-      stream: new Budget(streams * 0.75, requestBytes / 4),
+      part: new Budget((requests - streams) / 2, requestBytes / 2),
+      stream: new Budget(streams * 0.75, requestBytes / 8),
     };
     return hello;
   }

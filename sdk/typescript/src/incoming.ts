@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { CallError, UnibusError } from './errors.js';
-import type { Gateway } from './gateway.js';
+import type { Gateway, Lane } from './gateway.js';
 import { Inbox } from './inbox.js';
 import type { Body, Content, Instance } from './types.js';
 import { decode, encodeBody, type Fields, isObject } from './wire.js';
@@ -54,6 +54,7 @@ export class IncomingStream {
   readonly #fields: Fields;
   readonly #inbox: Inbox<Content>;
   readonly #abort = new AbortController();
+  #sending = 0;
 
   constructor(gateway: Gateway, { stream, ...fields }: Fields) {
     this.#gateway = gateway;
@@ -91,9 +92,9 @@ export class IncomingStream {
       const answer = await handler();
       if (isAsyncIterable(answer)) {
         for await (const part of answer) await this.#send(part);
-        await this.#say('finish', {});
+        await this.#finish({});
       } else {
-        await this.#say('finish', encodeBody(answer ?? undefined));
+        await this.#finish(encodeBody(answer ?? undefined));
       }
     } catch (error) {
       await this.#finishWith(error, report);
@@ -115,7 +116,7 @@ export class IncomingStream {
     if (!isForCaller) report(error);
     const { code, message } = isForCaller ? error : { code: 'failed', message: `the handler has failed with ${nameOf(error)}` };
     try {
-      await this.#say('finish', { error: { code, message } });
+      await this.#finish({ error: { code, message } });
     } catch (refusal) {
       if (isForCaller && !(refusal instanceof CallError)) await this.#finishWith(refusal, report);
       else this.cancel('The handler has failed');
@@ -127,11 +128,21 @@ export class IncomingStream {
   }
 
   async #send(body: Body): Promise<void> {
-    await this.#say('send', encodeBody(body));
+    this.#sending++;
+    try {
+      await this.#say('send', encodeBody(body), 'part');
+    } finally {
+      this.#sending--;
+    }
   }
 
-  #say(method: string, params: Fields): Promise<unknown> {
-    return this.#gateway.request(method, { stream: this.#inbox.id, ...params, signal: this.#abort.signal }, 'part');
+  /** Does not wait behind the parts of other calls, unless it could overtake one of its own. */
+  #finish(params: Fields): Promise<unknown> {
+    return this.#say('finish', params, this.#sending > 0 ? 'part' : 'answer');
+  }
+
+  #say(method: string, params: Fields, lane: Lane): Promise<unknown> {
+    return this.#gateway.request(method, { stream: this.#inbox.id, ...params, signal: this.#abort.signal }, lane);
   }
 
   #lose(error: unknown): void {

@@ -187,11 +187,11 @@ export type BusEvent =
   | Readonly<{ roomId: string } & RoomEvent>;
 
 type RoomEvent =
-  | { kind: 'room-joined'; room: RoomInfo }
+  | ({ kind: 'room-joined' } & RoomInfo)
   | { kind: 'room-left' | 'room-denied' | 'rekey-due' }
   | { kind: 'room-broken'; error: Error & { code: string } }
-  | { kind: 'invitation'; invitation: Invitation }
-  | { kind: 'member-joined' | 'member-revoked'; member: Member }
+  | ({ kind: 'invitation' } & Invitation)
+  | ({ kind: 'member-joined' | 'member-revoked' } & Member)
   | { kind: 'member-removed'; endpoint: string; author: string }
   | { kind: 'loss'; cause: 'expired' | 'rolled-back' | 'too-slow'; frames: number; detail: string }
   | { kind: 'missing'; sender: string; frames: number }

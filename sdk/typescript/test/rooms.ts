@@ -7,11 +7,11 @@ test('a member is invited, joins and is removed, which ends its streams', async 
   assert.equal((await room.invite(bob.endpoint, { name: 'bob' })).role, 'member');
 
   const invited = await find(events, (event) => event.kind === 'invitation' && event.roomId === room.roomId);
-  assert.equal(invited.kind === 'invitation' && invited.invitation.author, alice.endpoint);
+  assert.equal(invited.kind === 'invitation' && invited.author, alice.endpoint);
   assert((await bob.invitations()).some(({ roomId }) => roomId === room.roomId));
   await bob.acceptInvitationsFrom([alice.endpoint]);
   const joined = await find(events, (event) => event.kind === 'room-joined' && event.roomId === room.roomId);
-  assert.equal(joined.kind === 'room-joined' && joined.room.subject, 'rooms.members');
+  assert.equal(joined.kind === 'room-joined' && joined.subject, 'rooms.members');
 
   const theirs = await bob.room('rooms.members');
   assert.deepEqual(await theirs.members(), await room.members());
