@@ -12,6 +12,9 @@ export class Budget {
   readonly #maxBytes: number;
   readonly #waiting = new Set<Claim>();
   readonly #started = new Set<Claim>();
+  /** Lives as long as the set: a new iterator would step over each deleted entry again, which makes a long queue quadratic. */
+  readonly #order = this.#waiting.values();
+  #first: Claim | undefined;
   #bytes = 0;
   #drained: Deferred<void> | undefined;
 
@@ -27,7 +30,7 @@ export class Budget {
 
   /** Forgets a claim, whether it has started or not. */
   remove(claim: Claim): void {
-    this.#waiting.delete(claim);
+    this.#dequeue(claim);
     if (this.#started.delete(claim)) this.#bytes -= claim.bytes;
     this.#admit();
   }
@@ -39,11 +42,18 @@ export class Budget {
     await this.#drained.promise;
   }
 
+  #dequeue(claim: Claim): void {
+    this.#waiting.delete(claim);
+    if (this.#first === claim) this.#first = undefined;
+  }
+
   #admit(): void {
-    for (const claim of this.#waiting) {
+    while (this.#waiting.size > 0) {
+      this.#first ??= this.#order.next().value as Claim;
+      const claim = this.#first;
       const fits = this.#started.size < this.#maxCount && this.#bytes + claim.bytes <= this.#maxBytes;
       if (!fits && this.#started.size > 0) return;
-      this.#waiting.delete(claim);
+      this.#dequeue(claim);
       this.#started.add(claim);
       this.#bytes += claim.bytes;
       claim.start();

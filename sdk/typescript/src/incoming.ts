@@ -105,8 +105,7 @@ export class IncomingStream {
   }
 
   cancel(why: string): void {
-    this.#gateway.cancel(this.#inbox.id);
-    this.#gateway.forget(this.#inbox.id)?.fail(new CallError('cancelled', why, { ran: 'unknown' }));
+    this.#cancelWith(new CallError('cancelled', why, { ran: 'unknown' }));
   }
 
   async #finishWith(error: unknown, report: (error: unknown) => void): Promise<void> {
@@ -141,8 +140,18 @@ export class IncomingStream {
     return this.#say('finish', params, this.#sending > 0 ? 'part' : 'answer');
   }
 
-  #say(method: string, params: Fields, lane: Lane): Promise<unknown> {
-    return this.#gateway.request(method, { stream: this.#inbox.id, ...params, signal: this.#abort.signal }, lane);
+  async #say(method: string, params: Fields, lane: Lane): Promise<void> {
+    try {
+      await this.#gateway.request(method, { stream: this.#inbox.id, ...params, signal: this.#abort.signal }, lane);
+    } catch (error) {
+      if (tellsOfEnd(error)) this.#cancelWith(error); // the refusal of a part can come before the notice that the call has ended
+      throw error;
+    }
+  }
+
+  #cancelWith(error: unknown): void {
+    this.#gateway.cancel(this.#inbox.id);
+    this.#gateway.forget(this.#inbox.id)?.fail(error);
   }
 
   #lose(error: unknown): void {
@@ -160,6 +169,10 @@ async function readWhole(parts: AsyncIterable<Content>): Promise<Uint8Array> {
     chunks.push(data);
   }
   return new Uint8Array(Buffer.concat(chunks));
+}
+
+function tellsOfEnd(error: unknown): boolean {
+  return error instanceof CallError ? error.ran !== 'yes' : error instanceof UnibusError && error.code === 'unknown-stream';
 }
 
 /** Leaves out the message, which may hold secrets of the worker. */

@@ -24,10 +24,15 @@ test("more publishes at once than the gateway's limit keep their order", async (
   await using messages = await theirs.subscribe();
   const { signal } = new AbortController();
   const sent = Array.from({ length: 5000 }, (_, i) => `${i}`);
-  const receipts = await Promise.all(sent.map((text) => mine.publish(text, { signal })));
+  const published = sent.map((text) => mine.publish(text, { signal }));
+  const abort = new AbortController();
+  const queued = assert.rejects(mine.publish('never', { signal: abort.signal }), { name: 'AbortError' });
+  abort.abort();
+  const [receipts] = await Promise.all([Promise.all(published), queued]);
+  await mine.publish('last');
 
   assert(receipts.every((receipt) => receipt.stored));
-  for (const text of sent) assert.equal((await next(messages)).text, text);
+  for (const text of [...sent, 'last']) assert.equal((await next(messages)).text, text);
 });
 
 test('a history is read from a cursor, and by pages', async () => {
