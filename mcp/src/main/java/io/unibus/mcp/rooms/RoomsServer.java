@@ -1,0 +1,223 @@
+package io.unibus.mcp.rooms;
+
+import io.unibus.client.ClientListener;
+import io.unibus.client.UnibusClient;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.LineInput;
+import io.unibus.gateway.json.MalformedJsonException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * An MCP server on a pair of streams, whose tools use rooms. It keeps no state of the protocol: a request that names revision
+ * 2026-07-28 in its {@code _meta} is answered in that revision, any other as after the handshake of 2025-11-25. It serves once,
+ * and is closed by its creator.
+ */
+public final class RoomsServer implements AutoCloseable {
+    /** The longest line: the largest message with each byte as an escape, and the other fields. */
+    static final int MAX_LINE_BYTES = 6 << 20;
+
+    private static final String STATELESS_REVISION = "2026-07-28";
+
+    /** The revisions with a handshake, newest first. The older ones differ only by fields that their clients ignore. */
+    private static final List<String> HANDSHAKE_REVISIONS =
+            List.of("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05");
+
+    private static final String META_PREFIX = "io.modelcontextprotocol/";
+    private static final JsonMap CAPABILITIES = Json.object().with("tools", Json.object());
+    private static final JsonMap CACHING =
+            Json.object().with("ttlMs", Duration.ofHours(1).toMillis()).with("cacheScope", "public");
+
+    private final JsonMap serverInfo;
+    private final RoomAccess access;
+    private final ToolCatalog tools;
+    private final RpcOutput output;
+    private final RunningCalls calls;
+
+    /**
+     * @param connector connects a client with this listener; called again after it has failed
+     * @param rooms the subjects or ids of the only rooms that the tools may use; empty for all of the identity
+     * @param version of unibus
+     * @param log takes lines for people
+     */
+    public RoomsServer(
+            Function<ClientListener, UnibusClient> connector,
+            List<String> rooms,
+            String version,
+            OutputStream output,
+            Consumer<String> log) {
+        this.serverInfo = Json.object()
+                .with("name", "unibus")
+                .with("title", "unibus rooms")
+                .with("version", version);
+        this.access = new RoomAccess(connector, rooms, log);
+        this.tools = new ToolCatalog(access);
+        this.output = new RpcOutput(output);
+        this.calls = new RunningCalls(this.output, System::nanoTime);
+    }
+
+    /** Answers requests until the input ends, or the output has failed. It does not wait for the bus before it answers. */
+    public void serve(InputStream input) throws IOException {
+        access.start();
+        calls.start();
+        LineInput lines = new LineInput(input, MAX_LINE_BYTES);
+        while (!output.isBroken()) {
+            Optional<LineInput.Line> line = lines.next();
+            if (line.isEmpty()) {
+                return;
+            }
+            handle(line.get());
+        }
+    }
+
+    private void handle(LineInput.Line line) {
+        Optional<Json> id = Optional.empty();
+        try {
+            JsonMap message = parse(line);
+            id = message.get("id").filter(RoomsServer::isIdentifier);
+            handle(message, id);
+        } catch (RpcException e) {
+            output.error(id, e);
+        } catch (MalformedJsonException e) {
+            if (id.isPresent()) { // a notification gets no answer
+                output.error(id, new RpcException(RpcException.INVALID_PARAMS, e.getMessage()));
+            }
+        }
+    }
+
+    private static JsonMap parse(LineInput.Line line) {
+        if (line.isTooLong()) {
+            throw new RpcException(RpcException.INVALID_REQUEST, "a line has at most " + MAX_LINE_BYTES + " bytes");
+        }
+        try {
+            if (Json.parse(line.bytes()) instanceof JsonMap message) {
+                return message;
+            }
+        } catch (MalformedJsonException e) {
+            throw new RpcException(RpcException.PARSE_ERROR, e.getMessage());
+        }
+        throw new RpcException(RpcException.INVALID_REQUEST, "a line has one JSON object, and no batch");
+    }
+
+    private static boolean isIdentifier(Json value) {
+        return value instanceof Json.Text || value instanceof Json.Decimal;
+    }
+
+    private void handle(JsonMap message, Optional<Json> id) {
+        if (message.get("result").isPresent() || message.get("error").isPresent()) {
+            return; // a response, although this server asks nothing
+        }
+        if (!message.get("jsonrpc").equals(Optional.of(Json.of("2.0")))
+                || !message.get("id").equals(id)
+                || !(message.get("method").orElse(Json.NULL) instanceof Json.Text method)) {
+            throw new RpcException(
+                    RpcException.INVALID_REQUEST,
+                    "a request has \"jsonrpc\": \"2.0\", a method, and a string or a number as its id");
+        }
+        JsonMap params = message.object("params").orElse(Json.object());
+        if (id.isPresent()) {
+            answer(id.get(), method.value(), params);
+        } else if (method.value().equals("notifications/cancelled")) {
+            params.get("requestId").ifPresent(calls::cancel);
+        }
+    }
+
+    private void answer(Json id, String method, JsonMap params) {
+        JsonMap meta = params.object("_meta").orElse(Json.object());
+        boolean isStateless = isStateless(meta);
+        Consumer<JsonMap> answer = result -> output.result(id, isStateless ? stamped(result) : result);
+        if (method.equals("tools/call")) {
+            calls.begin(id, meta.get("progressToken").filter(RoomsServer::isIdentifier), work(params), answer);
+        } else {
+            answer.accept(isStateless ? statelessResult(method) : handshakeResult(method, params));
+        }
+    }
+
+    /** Returns whether a request names its own revision, and refuses it if that is unknown or the request is incomplete. */
+    private static boolean isStateless(JsonMap meta) {
+        Optional<String> revision = meta.text(META_PREFIX + "protocolVersion");
+        if (revision.isEmpty()) {
+            return false;
+        }
+        if (!revision.get().equals(STATELESS_REVISION)) {
+            throw new RpcException(
+                    RpcException.UNSUPPORTED_VERSION,
+                    "Unsupported protocol version",
+                    Json.object().with("supported", statelessRevisions()).with("requested", revision.get()));
+        }
+        if (meta.object(META_PREFIX + "clientCapabilities").isEmpty()) {
+            throw new RpcException(RpcException.INVALID_PARAMS, "_meta needs " + META_PREFIX + "clientCapabilities");
+        }
+        return true;
+    }
+
+    private static Json statelessRevisions() {
+        return Json.array(List.of(Json.of(STATELESS_REVISION)));
+    }
+
+    private JsonMap stamped(JsonMap result) {
+        return result.with("resultType", "complete")
+                .with("_meta", Json.object().with(META_PREFIX + "serverInfo", serverInfo));
+    }
+
+    private JsonMap statelessResult(String method) {
+        return switch (method) {
+            case "server/discover" ->
+                introduction().with("supportedVersions", statelessRevisions()).withAll(CACHING);
+            case "tools/list" -> toolList().withAll(CACHING);
+            default -> throw unknownMethod();
+        };
+    }
+
+    private JsonMap handshakeResult(String method, JsonMap params) {
+        return switch (method) {
+            case "initialize" -> {
+                String wanted = params.requiredText("protocolVersion");
+                yield introduction()
+                        .with(
+                                "protocolVersion",
+                                HANDSHAKE_REVISIONS.contains(wanted) ? wanted : HANDSHAKE_REVISIONS.get(0))
+                        .with("serverInfo", serverInfo);
+            }
+            case "ping" -> Json.object();
+            case "tools/list" -> toolList();
+            default -> throw unknownMethod();
+        };
+    }
+
+    private JsonMap introduction() {
+        return Json.object().with("capabilities", CAPABILITIES).with("instructions", tools.instructions());
+    }
+
+    private JsonMap toolList() {
+        return Json.object().with("tools", Json.array(tools.list()));
+    }
+
+    private static RpcException unknownMethod() {
+        return new RpcException(RpcException.METHOD_NOT_FOUND, "Method not found");
+    }
+
+    private RunningCalls.Work work(JsonMap params) {
+        String name = params.requiredText("name");
+        JsonMap arguments = params.object("arguments").orElse(Json.object());
+        if (!tools.names().contains(name)) {
+            throw new RpcException(
+                    RpcException.INVALID_PARAMS, "there is no such tool, only " + String.join(", ", tools.names()));
+        }
+        return clock -> tools.run(name, arguments, clock);
+    }
+
+    /** Gives running tools a moment, cancels the rest, and closes the client. */
+    @Override
+    public void close() {
+        calls.close();
+        access.close();
+    }
+}

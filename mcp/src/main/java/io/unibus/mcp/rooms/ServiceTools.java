@@ -1,0 +1,134 @@
+package io.unibus.mcp.rooms;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
+import io.unibus.client.ClientException;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.ChainMember;
+import io.unibus.protocol.chain.MemberName;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The tools {@code call} and {@code submit_job}, and {@code read} of a job. */
+final class ServiceTools {
+    private final RoomAccess access;
+
+    ServiceTools(RoomAccess access) {
+        this.access = access;
+    }
+
+    JsonMap call(ToolArguments arguments, ToolClock clock) throws InterruptedException {
+        clock.allowWait(arguments.seconds("timeout_seconds"));
+        CallRequest request = CallRequest.to(arguments.text("service")).text(arguments.text("text"));
+        BusRoom room = access.room(arguments.text("room")).bus();
+        request = arguments
+                .optionalText("from")
+                .map(name -> member(room, name))
+                .map(request::from)
+                .orElse(request);
+        // A time-out of zero would stand for none.
+        try (OutgoingCall call = room.stream(request.timeout(clock.waitLeft().plusMillis(1)))) {
+            return reply(call);
+        }
+    }
+
+    private static Endpoint member(BusRoom room, String name) {
+        List<Endpoint> named = room.verify().stream()
+                .flatMap(chain -> chain.state().members().values().stream())
+                .filter(member -> member.endpoint().nkey().equals(name)
+                        || member.name().map(MemberName::value).equals(Optional.of(name)))
+                .map(ChainMember::endpoint)
+                .toList();
+        if (named.size() != 1) {
+            throw new ToolException(
+                    ToolException.INVALID_ARGUMENT,
+                    "`from` names " + named.size() + " members of this room. Give an endpoint that `who` lists.");
+        }
+        return named.get(0);
+    }
+
+    /** Reads a reply to its end, so that only its worker decides how the call ends, and keeps its beginning. */
+    private static JsonMap reply(OutgoingCall call) {
+        ByteArrayOutputStream head = new ByteArrayOutputStream();
+        long length = 0;
+        try {
+            InputStream input = call.input();
+            byte[] chunk = new byte[8192];
+            for (int count = input.read(chunk); count >= 0; count = input.read(chunk)) {
+                head.write(chunk, 0, Math.min(count, UntrustedText.MAX_BYTES - head.size()));
+                length += count;
+            }
+            return ToolResult.of(
+                    workerOf(call).with(UntrustedText.FIELD, UntrustedText.of(head.toByteArray(), length)));
+        } catch (IOException e) {
+            RuntimeException failure =
+                    e.getCause() instanceof CallException cause ? cause : new UncheckedIOException(e);
+            JsonMap part = Json.object().with(UntrustedText.FIELD, UntrustedText.of(head.toByteArray(), length));
+            return ToolResult.failure(
+                    failure, length == 0 ? workerOf(call) : workerOf(call).with("partial_reply", part));
+        }
+    }
+
+    private static JsonMap workerOf(OutgoingCall call) {
+        return call.worker()
+                .map(worker -> Json.object().with("worker", MemberJson.of(worker.endpoint(), worker.name())))
+                .orElse(Json.object());
+    }
+
+    JsonMap submitJob(ToolArguments arguments, ToolClock clock) throws InterruptedException {
+        clock.allowWait(arguments.seconds("wait_seconds"));
+        JobRequest request = JobRequest.to(arguments.text("service")).text(arguments.text("text"));
+        request = arguments.optionalText("key").map(request::key).orElse(request);
+        return outcome(access.room(arguments.text("room")).bus().jobs().submit(request), clock);
+    }
+
+    JsonMap readJob(ToolArguments arguments, ToolClock clock) throws InterruptedException {
+        clock.allowWait(arguments.seconds("wait_seconds"));
+        JobHandle job = access.room(arguments.text("room"))
+                .bus()
+                .jobs()
+                .find(arguments.text("job_id"))
+                .orElseThrow(() -> new ToolException(
+                        "job-not-found",
+                        "The history of this room has no such job. Check room and job_id; or it has expired."));
+        return outcome(job, clock);
+    }
+
+    private static JsonMap outcome(JobHandle job, ToolClock clock) {
+        try {
+            byte[] result = job.await(clock.waitLeft()).bytes();
+            JsonMap done = describe(job.info()).with(UntrustedText.FIELD, UntrustedText.of(result, result.length));
+            return ToolResult.of(Json.object().with("job", done));
+        } catch (ClientException e) {
+            JobInfo info = job.info();
+            if (e instanceof CallException call && call.code().equals(CallException.DEADLINE)) {
+                JsonMap open = describe(info)
+                        .with("state", info.attempts() == 0 ? "waiting" : "running") // also if it has just ended
+                        .with("next", "Get the result by `read` with this room, this id as job_id, and wait_seconds.");
+                return ToolResult.of(Json.object().with("job", open));
+            }
+            return ToolResult.failure(e, Json.object().with("job", describe(info)));
+        }
+    }
+
+    private static JsonMap describe(JobInfo job) {
+        JsonMap json = Json.object()
+                .with("id", job.id())
+                .with("state", job.state().name().toLowerCase(Locale.ROOT));
+        return job.worker()
+                .map(worker -> json.with("worker", MemberJson.of(worker, job.workerName())))
+                .orElse(json);
+    }
+}
