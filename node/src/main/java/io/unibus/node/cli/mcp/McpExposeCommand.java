@@ -98,9 +98,6 @@ final class McpExposeCommand extends BusRoomCommand {
     }
 
     private ExposedServer stdioServer(ServiceOffer offer, StderrNotices notices) {
-        if (command.isEmpty()) {
-            throw new ParameterException(spec.commandLine(), "the server is missing: write its command after --");
-        }
         requireProgram(command.get(0));
         return new StdioServer(new ServerProgram(command), offer.concurrency(), notices::tell);
     }

@@ -13,10 +13,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the official conformance suite against a server, directly and through the two commands. */
 @Tag("long")
@@ -59,9 +58,18 @@ final class McpConformanceIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"2025-11-25, 44", "2026-07-28, 164"})
-    void suiteGivesTheSameResultsThroughARoom(String revision, int passing) throws IOException, InterruptedException {
+    @Test
+    void revisionWithSessionsGivesTheSameResultsThroughARoom() throws IOException, InterruptedException {
+        assertSameResults("2025-11-25", 44);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void statelessRevisionGivesTheSameResultsThroughARoom() throws IOException, InterruptedException {
+        assertSameResults("2026-07-28", 164);
+    }
+
+    private static void assertSameResults(String revision, int passing) throws IOException, InterruptedException {
         String expected = programs.run("conformance/run-suite.mjs", revision, direct);
         String relayed = programs.run("conformance/run-suite.mjs", revision, throughRoom, token.toString());
 

@@ -47,6 +47,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -235,6 +236,7 @@ final class McpOverHttpIT {
     }
 
     @Test
+    @Tag("long")
     void sessionSticksToItsWorkerAndEndsWithIt() throws Exception {
         AutoCloseable first = expose(withSessions("first"));
         URI url = connect(scene.alice);
