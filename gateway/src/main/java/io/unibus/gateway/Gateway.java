@@ -80,8 +80,9 @@ public final class Gateway implements AutoCloseable {
             }
             ended.complete(true);
         } catch (RuntimeException | Error e) {
+            boolean isFirstEnd = ended.completeExceptionally(e); // before any request fails, so that awaitEnd tells
             client.completeExceptionally(e);
-            if (ended.completeExceptionally(e)) {
+            if (isFirstEnd) {
                 GatewayException reason = GatewayException.of(e);
                 sessions.forEach(session -> session.failAll(reason));
             }

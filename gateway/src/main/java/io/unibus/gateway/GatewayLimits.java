@@ -10,7 +10,7 @@ public final class GatewayLimits {
     public static final int LINE_BYTES = 24 << 20;
 
     static final int REQUESTS = 4096;
-    static final long REQUEST_BYTES = 64L << 20;
+    static final long REQUEST_BYTES = 32L << 20;
     static final int STREAMS = 1024;
     static final int WINDOW_ITEMS = 256;
     static final int WINDOW_BYTES = 1 << 20;

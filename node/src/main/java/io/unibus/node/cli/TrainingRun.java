@@ -8,9 +8,11 @@ import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.protocol.JavaCrypto;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HashMap;
@@ -95,7 +97,18 @@ public final class TrainingRun {
         runCommand("room", "create", url, "--identity=" + seed, "training");
         runCommand("room", "show", url, "--identity=" + seed, "training");
         runCommand("send", url, "--identity=" + seed, "training", "text");
+        runGateway(url, "--identity=" + seed);
         runCommand("status", "--data-dir=" + directory.resolve(node));
+    }
+
+    private static void runGateway(String url, String identity) {
+        String requests = """
+                {"jsonrpc":"2.0","id":1,"method":"hello"}
+                {"jsonrpc":"2.0","id":2,"method":"subscribe","params":{"room":"training"}}
+                {"jsonrpc":"2.0","id":3,"method":"publish","params":{"room":"training","text":"text"}}
+                """;
+        System.setIn(new ByteArrayInputStream(requests.getBytes(StandardCharsets.UTF_8)));
+        runCommand("gateway", "--stdio", url, identity);
     }
 
     private static void runCommand(String... args) {

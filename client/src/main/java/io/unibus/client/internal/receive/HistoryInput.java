@@ -229,6 +229,7 @@ public final class HistoryInput implements FrameInput {
     private void begin(MessageSubscriber subscriber, ReadStart start, Optional<PositionStore> saved) {
         try {
             CatchUp catchUp = new CatchUp(subscriber, new ReaderOrigin(context, start, saved, parts));
+            catchUp.fixOrigin();
             unreleased.add(subscriber);
             parts.inbox().add(ClientFailures.despiteRefusals(catchUp::run));
         } catch (RuntimeException e) {
@@ -272,10 +273,13 @@ public final class HistoryInput implements FrameInput {
         private Optional<HistoryCursor> own = Optional.empty();
         private OptionalLong last = OptionalLong.empty();
 
-        /** Fixes where the subscriber begins, if a node answers, so that all messages after this call count. */
         CatchUp(MessageSubscriber subscriber, ReaderOrigin origin) {
             this.subscriber = subscriber;
             this.origin = origin;
+        }
+
+        /** Fixes where the subscriber begins, if a node answers, so that all messages after this call count. */
+        void fixOrigin() {
             try {
                 origin.fix();
                 origin.saveIfFirst();

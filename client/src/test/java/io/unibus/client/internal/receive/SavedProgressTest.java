@@ -1,0 +1,46 @@
+package io.unibus.client.internal.receive;
+
+import static io.unibus.client.internal.state.MessagePosition.endOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.internal.state.MessagePosition;
+import io.unibus.client.internal.state.PositionStore;
+import io.unibus.client.internal.state.TransientRoomMemory;
+import io.unibus.protocol.RoomId;
+import java.security.SecureRandom;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+final class SavedProgressTest {
+    private final PositionStore store =
+            new TransientRoomMemory().positions(RoomId.generate(Instant.EPOCH, new SecureRandom()), "reader");
+    private final SavedProgress progress = new SavedProgress(store);
+
+    @Test
+    void positionStaysBehindTheFirstUnconfirmedMessage() {
+        progress.moveTo(endOf(1));
+        progress.holdFor(new MessagePosition(2, 0));
+        progress.holdFor(endOf(2));
+        progress.moveTo(endOf(5));
+        assertThat(store.read()).contains(endOf(1));
+
+        progress.confirm(1);
+        assertThat(store.read()).contains(new MessagePosition(2, 0));
+
+        progress.confirm(2);
+        assertThat(store.read()).contains(endOf(5));
+    }
+
+    @Test
+    void confirmationFromBeforeARestoreSkipsNothingAfterIt() {
+        progress.moveTo(endOf(8));
+        progress.holdFor(endOf(9));
+        progress.rewindTo(endOf(3));
+        assertThat(store.read()).contains(endOf(3));
+        progress.holdFor(endOf(4));
+
+        progress.confirm(1);
+
+        assertThat(store.read()).contains(endOf(3));
+    }
+}
