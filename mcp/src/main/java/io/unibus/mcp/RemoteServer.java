@@ -58,11 +58,11 @@ public final class RemoteServer {
         return offering;
     }
 
-    /** Returns the failure of a call with the same code, and with what a user can do about it. May take a second. */
+    /** Returns the failure of a call with what a user can do about it. May take a second. */
     public CallException explain(CallException failure) {
         return switch (failure.code()) {
             case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE ->
-                new CallException(failure.code(), whyNoWorker());
+                new CallException(CallException.NO_WORKER, whyNoWorker());
             case CallException.BUSY ->
                 new CallException(
                         failure.code(),

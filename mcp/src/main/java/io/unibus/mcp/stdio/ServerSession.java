@@ -18,7 +18,7 @@ final class ServerSession {
 
     /** Three of the client's heartbeats. While there are free places, the call's own 30 s apply, which outlast a node's loss. */
     private static final Duration SILENCE_WHEN_FULL = ClientSession.HEARTBEAT.multipliedBy(3);
-    /** Bounds the wait for the output's end after the exit: a process that has escaped may hold the pipe. */
+    /** The most time between the exit and the output's end, either way. A process that has escaped may hold the pipe. */
     private static final Duration LAST_OUTPUT = Duration.ofSeconds(2);
 
     private static final Duration POLL = Duration.ofMillis(250);
@@ -53,7 +53,7 @@ final class ServerSession {
         Thread output = Daemons.start("mcp-from-server", this::copyFromServer);
         long pollsWithoutInput = 0;
         while (!server.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
-            if (!output.isAlive() && !server.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!output.isAlive() && !server.waitFor(LAST_OUTPUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 return "the server has closed its output";
             }
             if (!input.isAlive() && ++pollsWithoutInput > EXIT_TIME.dividedBy(POLL)) {

@@ -5,6 +5,7 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.mcp.RemoteServer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -97,7 +98,8 @@ final class SessionOpener implements AutoCloseable {
             return new CallException(CallException.FAILED, problem.detail() + " (" + problem.code() + ")");
         }
         return new CallException(
-                e instanceof UnreachableException ? UNREACHABLE : CallException.FAILED, String.valueOf(e.getMessage()));
+                e instanceof UnreachableException ? UNREACHABLE : CallException.FAILED,
+                Objects.requireNonNullElseGet(e.getMessage(), e::toString));
     }
 
     /** Ends the session, and the search for one. */

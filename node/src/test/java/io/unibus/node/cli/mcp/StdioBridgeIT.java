@@ -32,6 +32,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +132,7 @@ final class StdioBridgeIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void serverThatClosesItsOutputIsEnded() throws Exception {
         expose();
         McpPipes client = connect();
@@ -162,7 +164,7 @@ final class StdioBridgeIT {
     }
 
     @Test
-    void badLinesAndTooLargeMessagesFailAlone() throws IOException {
+    void badLinesFailAlone() throws IOException {
         expose();
         McpPipes client = connect();
         String pids = client.ask(1, "ping");
@@ -171,6 +173,29 @@ final class StdioBridgeIT {
         client.error(Json.NULL, "parse-error");
         client.error(Json.NULL, "invalid-request");
         client.error(Json.of(3), "parse-error");
+
+        assertThat(client.ask(4, "ping")).isEqualTo(pids);
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void serverThatIgnoresTheEndOfItsInputIsEnded() throws IOException {
+        expose(scene.bob, offer(), List.of("sleep", "600"));
+        McpPipes client = connect();
+
+        client.send(request(1, "ping"));
+        client.endInput();
+
+        assertThat(client.error(Json.of(1), "server-ended")).contains("has not exited within 10 s");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void tooLargeMessagesFailAlone() throws IOException {
+        expose();
+        McpPipes client = connect();
+        String pids = client.ask(1, "ping");
+
         client.send("{\"method\":\"ping\",\"params\":[\"" + "x".repeat(16 << 20) + "\"],\"jsonrpc\":\"2.0\",\"id\":4}");
         client.error(Json.of(4), "too-large");
         client.send(request(5, "flood"));
