@@ -4,6 +4,10 @@ import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.GatewayException;
+import io.unibus.gateway.http.HttpGateway;
+import io.unibus.gateway.loopback.Authenticator;
+import io.unibus.gateway.loopback.LoopbackAddress;
+import io.unibus.gateway.loopback.LoopbackServer;
 import io.unibus.gateway.stdio.StdioServer;
 import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.cli.options.PeerOptions;
@@ -16,6 +20,8 @@ import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,10 +35,27 @@ import picocli.CommandLine.ParameterException;
             "",
             "The packages for Python and TypeScript start it by themselves."
         },
-        footer = {"", "Examples:", "  unibus gateway --stdio --profile bot"})
+        footer = {
+            "",
+            "Examples:",
+            "  unibus gateway --stdio --profile bot",
+            "  unibus gateway --http 127.0.0.1:8421 --token-file token"
+        })
 public final class GatewayCommand extends BaseCommand {
     @Option(names = "--stdio", description = "Speak JSON-RPC on standard input and output, until the input ends.")
     private boolean stdio;
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            description = "Serve HTTP on this loopback address, described at /openapi.yaml. Port 0 takes a free one.")
+    private @Nullable String http;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "The bearer token that requests to --http must have. A missing file is made.")
+    private @Nullable Path tokenFile;
 
     @Mixin
     private final PeerOptions options = new PeerOptions();
@@ -42,10 +65,31 @@ public final class GatewayCommand extends BaseCommand {
 
     @Override
     public void run() {
-        if (!stdio) {
-            throw new ParameterException(spec.commandLine(), "say how the program reaches the gateway: give --stdio");
+        if (stdio && http == null && tokenFile == null) {
+            serveStdio();
+        } else if (!stdio && http != null && tokenFile != null) {
+            serveHttp(LoopbackListener.address(http), TokenFile.open(tokenFile));
+        } else {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "say how the program reaches the gateway: give --stdio, or else --http with --token-file");
         }
-        serveStdio();
+    }
+
+    private void serveHttp(LoopbackAddress address, Authenticator token) {
+        try (Gateway gateway = Gateway.start(Version.current(), this::connect);
+                LoopbackServer server =
+                        LoopbackListener.start(address, HttpGateway.LIMITS, token, new HttpGateway(gateway))) {
+            gateway.awaitConnection();
+            ExitHook.during(
+                    () -> {
+                        spec.commandLine().getOut().println("gateway ready http=" + server.url());
+                        spec.commandLine().getOut().flush();
+                        gateway.awaitEnd();
+                        return true;
+                    },
+                    gateway::close);
+        }
     }
 
     private UnibusClient connect(ClientListener listener) {

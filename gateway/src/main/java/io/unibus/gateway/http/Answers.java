@@ -1,0 +1,128 @@
+package io.unibus.gateway.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.unibus.gateway.Content;
+import io.unibus.gateway.GatewayException;
+import io.unibus.gateway.http.Conversation.Event;
+import io.unibus.gateway.http.Conversation.Failure;
+import io.unibus.gateway.http.Conversation.Notice;
+import io.unibus.gateway.http.Conversation.Result;
+import io.unibus.gateway.http.Conversation.Value;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.loopback.Exchange;
+import io.unibus.gateway.loopback.HttpProblem;
+import io.unibus.protocol.frame.MessageType;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Writes what a conversation says as an HTTP answer, in one of three forms. An item is acknowledged only once it is
+ * written. A failure after the status breaks the connection, so that no client takes the part for the whole.
+ */
+final class Answers {
+    static final String EVENT_STREAM = "text/event-stream";
+
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(15);
+
+    private Answers() {}
+
+    /** Answers with the result, as JSON. */
+    static void whole(Exchange exchange, Conversation conversation) throws IOException, InterruptedException {
+        while (!exchange.isStarted()) {
+            if (next(conversation) instanceof Result done) {
+                json(exchange, 200, "application/json", done.result());
+            }
+        }
+    }
+
+    /** Answers with the bytes of a call's parts. The status waits for the first, since that decides it and the type. */
+    static void parts(Exchange exchange, Conversation conversation) throws IOException, InterruptedException {
+        for (Event event = next(conversation); !(event instanceof Result); event = next(conversation)) {
+            if (event instanceof Value item) {
+                Content part = Content.read(item.value()).orElseThrow();
+                if (!exchange.isStarted()) {
+                    boolean isText = part.type().equals(MessageType.TEXT);
+                    exchange.setHeader("Content-Type", part.type().value() + (isText ? "; charset=utf-8" : ""));
+                    exchange.setHeader("Content-Security-Policy", "sandbox"); // another member has written it
+                    exchange.start(200);
+                }
+                exchange.write(part.bytes());
+                conversation.ack(item);
+            }
+        }
+        if (!exchange.isStarted()) {
+            exchange.respond(204);
+        }
+    }
+
+    private static Event next(Conversation conversation) throws InterruptedException {
+        Optional<Event> event = Optional.empty();
+        while (event.isEmpty()) {
+            event = conversation.next(KEEP_ALIVE);
+        }
+        if (event.get() instanceof Failure failure) {
+            throw failure.error();
+        }
+        return event.get();
+    }
+
+    /**
+     * Answers with server-sent events, from the moment at which the stream is in effect.
+     *
+     * @param isConfirmed true if the client acknowledges the items itself
+     */
+    static void events(Exchange exchange, Conversation conversation, boolean isConfirmed)
+            throws IOException, InterruptedException {
+        Event first = next(conversation);
+        exchange.setHeader("Content-Type", EVENT_STREAM);
+        exchange.start(200);
+        for (Optional<Event> next = Optional.of(first); ; next = conversation.next(KEEP_ALIVE)) {
+            if (next.isEmpty()) {
+                exchange.write(": keep-alive\n\n".getBytes(UTF_8));
+            } else if (next.get() instanceof Notice notice) {
+                write(exchange, "event: " + notice.name() + "\n", notice.data());
+            } else if (next.get() instanceof Value item) {
+                writeItem(exchange, conversation, item);
+                if (!isConfirmed) {
+                    conversation.ack(item);
+                }
+            } else if (next.get() instanceof Failure failure) {
+                write(exchange, "event: error\n", Problems.document(failure.error()));
+                throw failure.error();
+            } else if (next.get() instanceof Result done) {
+                write(exchange, "event: result\n", done.result());
+                return;
+            }
+        }
+    }
+
+    private static void writeItem(Exchange exchange, Conversation conversation, Value item) throws IOException {
+        JsonMap data = item.value().with("seq", item.seq());
+        if (item.isIncoming()) {
+            write(exchange, "event: part\n", data.with("stream", conversation.nameOf(item.stream())));
+            return;
+        }
+        write(
+                exchange,
+                data.text("cursor").map(cursor -> "id: " + cursor + "\n").orElse(""),
+                data.withOptional("stream", data.get("stream").map(conversation::nameOf)));
+    }
+
+    private static void write(Exchange exchange, String head, JsonMap data) throws IOException {
+        exchange.write((head + "data: " + data + "\n\n").getBytes(UTF_8));
+    }
+
+    static void json(Exchange exchange, int status, String type, JsonMap body) throws IOException {
+        exchange.respond(status, type, (body + "\n").getBytes(UTF_8));
+    }
+
+    static void fail(Exchange exchange, GatewayException error) throws IOException {
+        if (exchange.isStarted()) {
+            exchange.abort();
+        } else {
+            json(exchange, Problems.status(error), HttpProblem.CONTENT_TYPE, Problems.document(error));
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.unibus.gateway.http;
+
+import io.unibus.gateway.GatewayException;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+
+/** The one place at which the gateway's errors become statuses and problem documents (RFC 9457). */
+final class Problems {
+    private Problems() {}
+
+    static JsonMap document(GatewayException error) {
+        return Json.object()
+                .with("type", "urn:unibus:problem:" + error.code())
+                .with("status", status(error))
+                .with("code", error.code())
+                .with("detail", error.getMessage())
+                .withOptional("ran", error.ran());
+    }
+
+    static int status(GatewayException error) {
+        if (error.status().isPresent()) {
+            // Here, 401 means the gateway's token, and not the identity that a node has refused.
+            int status = error.status().getAsInt();
+            return status == 401 ? 403 : status;
+        }
+        return switch (error.code()) {
+            case "invalid-params", "invalid-request" -> 400;
+            case "not-allowed", "removed", "revoked" -> 403;
+            case "room-not-found", "job-not-found", "unknown-stream", "unknown-service" -> 404;
+            case "conflict", "state-in-use", "ambiguous-room", "cancelled", "ended", "room-without-history" -> 409;
+            case "too-large" -> 413;
+            case "internal", "state-directory", "sealing" -> error.ran().isPresent() ? 502 : 500;
+            case "no-worker", "busy", "overloaded", "outbox-full", "unreachable", "closed", "too-slow" -> 503;
+            case "deadline", "outcome-unknown", "expired" -> 504;
+            default -> 502;
+        };
+    }
+}

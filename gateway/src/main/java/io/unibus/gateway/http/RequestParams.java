@@ -1,0 +1,140 @@
+package io.unibus.gateway.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.unibus.gateway.Content;
+import io.unibus.gateway.GatewayException;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.loopback.Exchange;
+import io.unibus.protocol.frame.MessageType;
+import java.net.URLDecoder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** Turns the query, the headers and the body of a request into the params of an operation. */
+final class RequestParams {
+    /** The type that curl gives to whatever it sends with {@code -d}. */
+    private static final String CURL_DEFAULT = "application/x-www-form-urlencoded";
+
+    private RequestParams() {}
+
+    static List<String> segments(String path) {
+        return Arrays.stream(path.split("/", -1))
+                .map(segment -> decode(segment.replace("+", "%2B")))
+                .toList();
+    }
+
+    static JsonMap read(Route route, Exchange exchange, byte[] body) {
+        JsonMap params = query(route, exchange.query());
+        Optional<String> last = exchange.header("Last-Event-ID").filter(id -> !id.isEmpty());
+        if (last.isPresent() && route.query().contains("after")) {
+            params = params.without("from").without("ago_ms").with("after", last.get());
+        }
+        Optional<String> error = params.text("error");
+        if (error.isPresent()) {
+            JsonMap failure = Json.object().with("code", error.get());
+            return params.with("error", body.length == 0 ? failure : failure.with("message", new String(body, UTF_8)));
+        }
+        Optional<String> type = exchange.header("Content-Type");
+        return switch (route.body()) {
+            case NONE -> {
+                if (body.length > 0) {
+                    throw invalid("this route takes no body: give params in the query");
+                }
+                yield params;
+            }
+            case FIELDS -> body.length == 0 ? params : params.withAll(fields(body));
+            case CONTENT -> params.withAll(content(type, body));
+            case OPTIONAL_CONTENT -> body.length == 0 && type.isEmpty() ? params : params.withAll(content(type, body));
+        };
+    }
+
+    /** Refuses unknown names, since a misspelt {@code allow} would open a service to everybody. */
+    private static JsonMap query(Route route, String query) {
+        JsonMap params = Json.object();
+        for (String pair : query.split("&", -1)) {
+            if (pair.isEmpty()) {
+                continue;
+            }
+            String[] parts = pair.split("=", 2);
+            String name = decode(parts[0]);
+            if (!route.query().contains(name)) {
+                throw invalid("the query has an unknown name; this route takes " + route.query());
+            }
+            params = add(params, name, parts.length == 1 ? "" : decode(parts[1]));
+        }
+        return params;
+    }
+
+    private static JsonMap add(JsonMap params, String name, String value) {
+        return switch (name) {
+            case "workers", "allow" -> {
+                List<Json> endpoints = new ArrayList<>(params.array(name));
+                Arrays.stream(value.split(",", -1)).forEach(endpoint -> endpoints.add(Json.of(endpoint)));
+                yield params.with(name, Json.array(endpoints));
+            }
+            case "header" -> {
+                String[] header = value.split(":", 2);
+                if (header.length < 2) {
+                    throw invalid("give a header of the call as header=NAME:VALUE");
+                }
+                yield params.with(
+                        "headers",
+                        params.object("headers").orElse(Json.object()).with(header[0], header[1]));
+            }
+            default -> {
+                if (params.get(name).isPresent()) {
+                    throw invalid("the query has " + name + " twice");
+                }
+                yield params.with(name, typed(name, value));
+            }
+        };
+    }
+
+    /** Leaves a value that does not fit its name as text, which the operation refuses. */
+    private static Json typed(String name, String value) {
+        if (name.matches(".*_ms|limit|concurrency|attempts|seq") && value.matches("-?\\d{1,18}")) {
+            return Json.of(Long.parseLong(value));
+        }
+        if (name.matches("two_way|idempotent") && value.matches("true|false|")) {
+            return Json.of(!value.equals("false"));
+        }
+        return Json.of(value);
+    }
+
+    private static JsonMap fields(byte[] body) {
+        if (Json.parse(body) instanceof JsonMap fields) {
+            return fields;
+        }
+        throw invalid("the body must be a JSON object");
+    }
+
+    private static JsonMap content(Optional<String> header, byte[] body) {
+        String given = header.orElse("").replaceAll("[ \\t]", "");
+        String lower = given.toLowerCase(Locale.ROOT).replaceFirst(";charset=\"?utf-8\"?$", "");
+        MessageType type = switch (lower) {
+            case "" -> MessageType.BYTES;
+            case "text/plain" -> MessageType.TEXT;
+            case CURL_DEFAULT ->
+                Arrays.equals(new String(body, UTF_8).getBytes(UTF_8), body) ? MessageType.TEXT : MessageType.BYTES;
+            default -> new MessageType(given);
+        };
+        return new Content(type, body).toJson();
+    }
+
+    private static String decode(String text) {
+        try {
+            return URLDecoder.decode(text, UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw invalid("the URL has a % without two hexadecimal digits: write it as %25");
+        }
+    }
+
+    static GatewayException invalid(String message) {
+        return new GatewayException("invalid-params", message);
+    }
+}

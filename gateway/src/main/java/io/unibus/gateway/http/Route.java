@@ -1,0 +1,99 @@
+package io.unibus.gateway.http;
+
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The HTTP form of one operation. The variables of its path, its query and its body together are the operation's params.
+ *
+ * @param query the names that the query may have
+ */
+public record Route(String method, String path, String operation, Body body, List<String> query) {
+    /** The meanings of a request's body. */
+    public enum Body {
+        NONE,
+        /** An object of further params. */
+        FIELDS,
+        /** Content, also if it is empty. */
+        CONTENT,
+        /** Content, unless it is empty and has no type. */
+        OPTIONAL_CONTENT
+    }
+
+    private static final String ROOM = "/rooms/{room}";
+    private static final String START = "from after ago_ms max_age_ms saved";
+    private static final String TARGET = "timeout_ms header workers idempotent";
+    private static final String OFFER = "description concurrency allow";
+
+    /** All routes. */
+    public static final List<Route> ALL = List.of(
+            get("/hello", "hello", ""),
+            get("/events", "events", ""),
+            get("/rooms", "rooms.list", ""),
+            post("/rooms", "rooms.create", Body.FIELDS, ""),
+            delete(ROOM, "rooms.delete"),
+            post(ROOM + "/join", "rooms.join", Body.NONE, ""),
+            post(ROOM + "/leave", "rooms.leave", Body.NONE, ""),
+            post(ROOM + "/rekey", "rooms.rekey", Body.NONE, ""),
+            get(ROOM + "/members", "members.list", ""),
+            post(ROOM + "/members", "members.invite", Body.FIELDS, ""),
+            delete(ROOM + "/members/{endpoint}", "members.remove"),
+            get("/invitations", "invitations.list", ""),
+            post("/invitations/accept", "invitations.accept", Body.FIELDS, ""),
+            get("/strings", "strings.list", ""),
+            post("/strings", "strings.create", Body.FIELDS, ""),
+            delete("/strings/{id}", "strings.revoke"),
+            post(ROOM + "/messages", "publish", Body.CONTENT, ""),
+            get(ROOM + "/messages", "subscribe", START),
+            get(ROOM + "/history", "history", START + " limit"),
+            get(ROOM + "/page", "page", "before limit"),
+            post(ROOM + "/calls/{service}", "call", Body.OPTIONAL_CONTENT, TARGET + " two_way"),
+            post(ROOM + "/requests/{service}", "request", Body.OPTIONAL_CONTENT, TARGET),
+            get(ROOM + "/serve/{service}", "serve", OFFER),
+            get(ROOM + "/present", "present", ""),
+            get(ROOM + "/presence", "presence", ""),
+            get(ROOM + "/jobs", "jobs.list", ""),
+            post(ROOM + "/jobs", "jobs.submit", Body.OPTIONAL_CONTENT, "service key lease_ms attempts"),
+            get(ROOM + "/jobs/{id}", "jobs.get", ""),
+            get(ROOM + "/jobs/{id}/result", "jobs.wait", "timeout_ms"),
+            get(ROOM + "/work/{service}", "work", OFFER),
+            post("/streams/{stream}/ack", "ack", Body.NONE, "seq"),
+            post("/streams/{stream}/send", "send", Body.CONTENT, ""),
+            post("/streams/{stream}/finish", "finish", Body.OPTIONAL_CONTENT, "error"),
+            delete("/streams/{stream}", "cancel"));
+
+    private static Route get(String path, String operation, String query) {
+        return new Route("GET", path, operation, Body.NONE, words(query));
+    }
+
+    private static Route post(String path, String operation, Body body, String query) {
+        return new Route("POST", path, operation, body, words(query));
+    }
+
+    private static Route delete(String path, String operation) {
+        return new Route("DELETE", path, operation, Body.NONE, List.of());
+    }
+
+    private static List<String> words(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split(" ", -1));
+    }
+
+    /** Returns the variables of the path, if the decoded segments of a request's path fit it. */
+    Optional<JsonMap> match(List<String> segments) {
+        String[] pattern = path.split("/", -1);
+        if (pattern.length != segments.size()) {
+            return Optional.empty();
+        }
+        JsonMap variables = Json.object();
+        for (int i = 0; i < pattern.length; i++) {
+            if (pattern[i].startsWith("{") && !segments.get(i).isEmpty()) {
+                variables = variables.with(pattern[i].substring(1, pattern[i].length() - 1), segments.get(i));
+            } else if (!pattern[i].equals(segments.get(i))) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(variables);
+    }
+}
