@@ -18,7 +18,8 @@ enum BenchmarkPart {
     CLIENT,
     CALLS,
     WEBSOCKET,
-    HISTORY;
+    HISTORY,
+    GATEWAY;
 
     static Optional<BenchmarkPart> find(String label) {
         return Stream.of(values()).filter(part -> part.label().equals(label)).findFirst();
@@ -49,6 +50,7 @@ enum BenchmarkPart {
             case CALLS -> new CallBenchmark(run).run();
             case WEBSOCKET -> new WebSocketBenchmark(run).run();
             case HISTORY -> new HistoryBenchmark(run).run();
+            case GATEWAY -> new GatewayBenchmark(run).run();
         }
     }
 }

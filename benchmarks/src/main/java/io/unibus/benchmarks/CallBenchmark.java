@@ -45,12 +45,20 @@ final class CallBenchmark {
     private final Duration turn;
 
     /** One way to make a round trip. */
-    record Requests(Callable<?> blocking, Supplier<CompletableFuture<?>> async) {}
+    record Requests(Callable<?> blocking, Supplier<CompletableFuture<?>> async) {
+        static Requests oneAtATime(Callable<?> blocking) {
+            return new Requests(blocking, () -> CompletableFuture.failedFuture(new UnsupportedOperationException()));
+        }
+    }
 
     record Turn(double perSecond, double medianMicros, double p99Micros) {
         static Turn of(long[] nanos, int count, long elapsed) {
             Arrays.sort(nanos, 0, count);
             return new Turn(count * 1e9 / elapsed, nanos[count / 2] / 1e3, nanos[count * 99 / 100] / 1e3);
+        }
+
+        static double median(List<Turn> turns, Function<Turn, Double> figure) {
+            return Stats.of(turns.stream().map(figure).toList()).median();
         }
     }
 
@@ -107,13 +115,7 @@ final class CallBenchmark {
 
     private void compare(
             String what, MeasureUnit unit, List<Turn> own, List<Turn> bare, Function<Turn, Double> figure) {
-        run.report()
-                .compare(
-                        what,
-                        unit,
-                        Stats.of(own.stream().map(figure).toList()).median(),
-                        BARE,
-                        Stats.of(bare.stream().map(figure).toList()).median());
+        run.report().compare(what, unit, Turn.median(own, figure), BARE, Turn.median(bare, figure));
     }
 
     /** Keeps some requests in flight for a time. With several, each reply sends the next request. */

@@ -41,7 +41,8 @@ record NodeMemory(Path data) {
         return Double.parseDouble(total.group(1)) / (1 << 20);
     }
 
-    private static double mebibytes(long pid) throws IOException {
+    /** Returns the resident memory of any process. */
+    static double mebibytes(long pid) throws IOException {
         Matcher resident = RSS.matcher(Files.readString(Path.of("/proc", Long.toString(pid), "status")));
         if (!resident.find()) {
             throw new IOException("process " + pid + " has no resident memory");
