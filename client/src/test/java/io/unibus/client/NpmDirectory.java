@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Assumptions;
  *
  * @param programs the directory of the programs, such as {@code node} and {@code npm}; empty for those on the PATH
  */
-record NpmDirectory(Path directory, Optional<Path> programs) {
+public record NpmDirectory(Path directory, Optional<Path> programs) {
     private static final Duration INSTALL_LIMIT = Duration.ofMinutes(2);
 
     /** The errors of npm for a registry that cannot be reached or does not answer with packages. */
@@ -76,10 +76,11 @@ record NpmDirectory(Path directory, Optional<Path> programs) {
         return builder;
     }
 
-    private void installPackages() throws IOException, InterruptedException {
+    /** Installs the packages that the directory names, or skips the test if they cannot be downloaded. */
+    public void installPackages() throws IOException, InterruptedException {
         List<String> command = List.of(
                 "npm",
-                "ci",
+                Files.exists(directory.resolve("package-lock.json")) ? "ci" : "install",
                 "--no-audit",
                 "--no-fund",
                 "--ignore-scripts",
@@ -91,10 +92,10 @@ record NpmDirectory(Path directory, Optional<Path> programs) {
         }
         Matcher unreachable = UNREACHABLE.matcher(ended.output);
         Assumptions.assumeFalse(
-                ended.exitCode.isEmpty(), "npm ci did not end within " + INSTALL_LIMIT.toSeconds() + " s");
+                ended.exitCode.isEmpty(), "npm did not end within " + INSTALL_LIMIT.toSeconds() + " s");
         Assumptions.assumeFalse(
-                unreachable.find(), () -> "npm ci cannot reach the packages' registry: " + unreachable.group(1));
-        throw new AssertionError("npm ci ended with " + describe(ended));
+                unreachable.find(), () -> "npm cannot reach the packages' registry: " + unreachable.group(1));
+        throw new AssertionError("npm ended with " + describe(ended));
     }
 
     private static String describe(Ended ended) {

@@ -1,0 +1,35 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the tests of the libraries in {@code sdk} against the packaged jar. */
+final class SdkIT {
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    private final SdkTools tools = new SdkTools(scenario);
+
+    @Test
+    void thePythonLibraryPassesItsTests() {
+        tools.assumePython();
+
+        String printed = tools.run(SdkTools.PYTHON, "python3", "-m", "unittest", "--verbose");
+
+        System.out.println(printed);
+        assertThat(printed).containsPattern("(?m)^Ran [1-9]");
+    }
+
+    @Test
+    void theTypeScriptLibraryPassesItsTests() throws IOException, InterruptedException {
+        tools.installTypeScriptTools();
+
+        String printed = tools.run(SdkTools.TYPESCRIPT, "npm", "test");
+
+        System.out.println(printed);
+        assertThat(printed).containsPattern("(?m) pass [1-9]");
+    }
+}

@@ -1,0 +1,92 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.unibus.client.NpmDirectory;
+import java.io.File;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Runs the machine's Python and Node.js with the libraries in {@code sdk} and the {@code unibus} of this build. */
+final class SdkTools {
+    static final Path PYTHON = Unibus.root().resolve("sdk/python");
+    static final Path TYPESCRIPT = Unibus.root().resolve("sdk/typescript");
+
+    private static final Duration LIMIT = Duration.ofMinutes(5);
+
+    private final Scenario scenario;
+
+    SdkTools(Scenario scenario) {
+        this.scenario = scenario;
+    }
+
+    /** Skips the test on a machine without a suitable Python. */
+    void assumePython() {
+        assumeTrue(
+                succeeds("python3", "-c", "import sys; sys.exit(sys.version_info < (3, 10))"),
+                "there is no python3 of version 3.10 or newer");
+    }
+
+    /** Installs the compiler of the TypeScript library, once for each package.json, or skips the test. */
+    void installTypeScriptTools() throws IOException, InterruptedException {
+        assumeTrue(
+                succeeds("node", "-e", "process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)")
+                        && succeeds("sh", "-c", "command -v npm"),
+                "there is no Node.js of version 20 or newer with npm");
+        Path wanted = TYPESCRIPT.resolve("package.json");
+        Path installed = TYPESCRIPT.resolve("node_modules/.installed-package.json");
+        Path lock = scenario.root().resolveSibling("npm.lock"); // test classes run in several processes
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            var unused = channel.lock();
+            if (!Files.exists(installed) || Files.mismatch(wanted, installed) >= 0) {
+                new NpmDirectory(TYPESCRIPT, Optional.empty()).installPackages();
+                Files.copy(wanted, installed, StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+    }
+
+    /** Builds the package elsewhere than in its own directory, where its tests may be building it. */
+    void buildTypeScriptInto(Path directory) throws IOException {
+        run(
+                TYPESCRIPT,
+                "node_modules/.bin/tsc",
+                "--outDir",
+                directory.resolve("dist").toString());
+        Files.copy(TYPESCRIPT.resolve("package.json"), directory.resolve("package.json"));
+    }
+
+    /** Runs a command to its end, requires its success, and returns all that it printed. */
+    String run(Path directory, String... command) {
+        Unibus.Result result = scenario.unibus().run(builder(List.of(command)).directory(directory.toFile()), LIMIT);
+        String printed = result.output() + result.errors();
+        assertThat(result.exitCode())
+                .as("%s printed:%n%s", List.of(command), printed)
+                .isZero();
+        return printed;
+    }
+
+    /** Returns a command that finds the launcher and the Python library. */
+    ProcessBuilder builder(List<String> command) {
+        ProcessBuilder builder = scenario.unibus().builder(List.of());
+        Path launcher = Path.of(builder.command().get(0));
+        Map<String, String> environment = builder.environment();
+        environment.put("SDK_TEST_UNIBUS", launcher.toString());
+        environment.put("PATH", launcher.getParent() + File.pathSeparator + environment.get("PATH"));
+        environment.put("PYTHONPATH", PYTHON.resolve("src").toString());
+        return builder.command(new ArrayList<>(command));
+    }
+
+    private static boolean succeeds(String... command) {
+        return Command.problemOf(List.of(command)).isEmpty();
+    }
+}
