@@ -91,8 +91,7 @@ public record NpmDirectory(Path directory, Optional<Path> programs) {
             return;
         }
         Matcher unreachable = UNREACHABLE.matcher(ended.output);
-        Assumptions.assumeFalse(
-                ended.exitCode.isEmpty(), "npm did not end within " + INSTALL_LIMIT.toSeconds() + " s");
+        Assumptions.assumeFalse(ended.exitCode.isEmpty(), "npm did not end within " + INSTALL_LIMIT.toSeconds() + " s");
         Assumptions.assumeFalse(
                 unreachable.find(), () -> "npm cannot reach the packages' registry: " + unreachable.group(1));
         throw new AssertionError("npm ended with " + describe(ended));
