@@ -75,9 +75,9 @@ public final class NodeJsProgram {
                 .start();
     }
 
-    private static void requireNodeJs() throws IOException, InterruptedException {
+    static void requireNodeJs() throws IOException, InterruptedException {
         for (String program : List.of("node", "npm")) {
-            Assumptions.assumeTrue(isOnPath(program), "there is no " + program + " on this machine");
+            Assumptions.assumeTrue(findOnPath(program).isPresent(), "there is no " + program + " on this machine");
         }
         Files.createDirectories(DIRECTORY);
         String version = PACKAGE.run(RUN_LIMIT, List.of("node", "--version")).strip();
@@ -96,9 +96,11 @@ public final class NodeJsProgram {
         return new int[] {Integer.parseInt(version.group(1)), Integer.parseInt(version.group(2))};
     }
 
-    private static boolean isOnPath(String program) {
+    static Optional<Path> findOnPath(String program) {
         String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
         return Arrays.stream(path.split(File.pathSeparator))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+                .map(directory -> Path.of(directory, program))
+                .filter(Files::isExecutable)
+                .findFirst();
     }
 }

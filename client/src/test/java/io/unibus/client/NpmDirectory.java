@@ -119,7 +119,7 @@ public record NpmDirectory(Path directory, Optional<Path> programs) {
         }
     }
 
-    private static void kill(Process process) {
+    static void kill(Process process) {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly();
     }
