@@ -51,6 +51,8 @@ export interface Message extends Content {
   readonly index?: number;
   /** Names this message in `after` and `before`. */
   readonly cursor?: string;
+  /** Is true if messages before this one have expired unread. */
+  readonly afterLoss?: boolean;
 }
 
 export interface Receipt {

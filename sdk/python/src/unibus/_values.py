@@ -42,6 +42,8 @@ class Message(Content):
     position: int | None
     index: int | None
     cursor: str | None
+    after_loss: bool = False
+    """True if messages before this one have expired unread."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

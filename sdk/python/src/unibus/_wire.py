@@ -86,6 +86,7 @@ def message(wire: Json) -> values.Message:
         position=wire.get("position"),
         index=wire.get("index"),
         cursor=wire.get("cursor"),
+        after_loss=wire.get("after_loss", False),
     )
 
 

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -160,7 +161,17 @@ public final class BusRoom {
      * @return the reply, completed on a thread of the client that may be blocked. Cancelling it cancels the call
      */
     public CompletableFuture<CallReply> requestAsync(CallRequest request) {
-        return room.calls().requestAsync(request);
+        return requestAsync(request, length -> true);
+    }
+
+    /**
+     * Calls a service like {@link #requestAsync(CallRequest)}, for a program that limits the memory of many replies together.
+     *
+     * @param mayHold asked with the reply's length whenever that grows; false ends the call as {@code too-large}. It must neither
+     *     block, throw nor use the client
+     */
+    public CompletableFuture<CallReply> requestAsync(CallRequest request, IntPredicate mayHold) {
+        return room.calls().requestAsync(request, mayHold);
     }
 
     /** Calls a service with text, like {@link #stream(CallRequest)}. */

@@ -3,7 +3,6 @@ package io.unibus.gateway;
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.RoomSubscription;
-import io.unibus.client.call.CallPart;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.CallStream;
@@ -14,6 +13,7 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
 /** The methods for calls and presence. */
@@ -34,14 +34,18 @@ final class CallOperations {
     }
 
     static void request(OpenRequest request, JsonMap params) {
-        CompletableFuture<CallReply> reply = request.room(params).requestAsync(target(params));
+        PartBudget.Share share = request.gateway().limits().parts().newShare();
+        CompletableFuture<CallReply> reply = request.room(params).requestAsync(target(params), share::growTo);
         request.onCutShort(
                 () -> reply.completeExceptionally(new GatewayException("cancelled", "the request has ended")));
         request.answerWith(
                 reply,
                 whole -> new Content(whole.type(), whole.bytes())
                         .toJson()
-                        .with("worker", JsonViews.instance(whole.worker())));
+                        .with("worker", JsonViews.instance(whole.worker())),
+                () -> {
+                    var unused = request.session().outlet().written().thenRun(share::release);
+                });
     }
 
     static void call(OpenRequest request, JsonMap params) {
@@ -77,16 +81,39 @@ final class CallOperations {
     /** Passes the other side's parts as fast as the program takes them, and returns whether the stream has outlasted them. */
     private static boolean passParts(CallStream call, OpenRequest stream) {
         try {
-            for (CallPart part : call) {
-                if (!stream.items().put(JsonViews.part(part))) {
-                    return false;
+            while (!stream.isEnded()) {
+                PartBudget.Share share = stream.gateway().limits().parts().newShare();
+                OptionalInt length = OptionalInt.empty();
+                try {
+                    length = passPart(call, stream, share);
+                } finally {
+                    if (length.isEmpty()) {
+                        share.release();
+                    }
+                }
+                if (length.isEmpty()) {
+                    break;
+                }
+                CompletableFuture<?> released =
+                        stream.session().outlet().written().thenRun(share::release);
+                if (length.getAsInt() > PartBudget.ORDINARY_BYTES) {
+                    released.join(); // or its own next part might find no space
                 }
             }
-            return true;
+            return !stream.isEnded();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw GatewayException.closed();
         }
+    }
+
+    /** Passes one part, and returns its length; empty after the last one, or if the stream has ended. */
+    private static OptionalInt passPart(CallStream call, OpenRequest stream, PartBudget.Share share)
+            throws InterruptedException {
+        Optional<Item> item = call.next(share::growTo).map(JsonViews::part);
+        return item.isPresent() && stream.items().put(item.get())
+                ? OptionalInt.of(item.get().bytes())
+                : OptionalInt.empty();
     }
 
     static void serve(OpenRequest request, JsonMap params) {

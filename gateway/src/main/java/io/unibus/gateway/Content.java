@@ -17,6 +17,9 @@ public final class Content {
     /** The length of a text in JSON that leaves room in a line for the other fields. */
     private static final int MOST_ESCAPED_BYTES = GatewayLimits.LINE_BYTES - (1 << 20);
 
+    /** The length up to which a text stays text, however many escapes it needs. */
+    private static final int SHORT_BYTES = 1024;
+
     private final MessageType type;
     private final byte[] bytes;
 
@@ -87,13 +90,13 @@ public final class Content {
         return fields.with("data", Base64.getUrlEncoder().withoutPadding().encodeToString(bytes));
     }
 
-    /** Returns whether the escapes leave it within a line: six bytes for a control character, twelve for a surrogate pair. */
+    /** Returns whether the escapes leave it within a line, and at most double it: six bytes for a control character, twelve for a surrogate pair. */
     private boolean fitsAsText() {
         long length = bytes.length;
-        for (int i = 0; bytes.length > MOST_ESCAPED_BYTES / 6 && i < bytes.length; i++) {
+        for (int i = 0; bytes.length > SHORT_BYTES && i < bytes.length; i++) {
             int next = bytes[i] & 0xFF;
             length += next < ' ' ? 5 : next >= 0xF0 ? 8 : next == '"' || next == '\\' ? 1 : 0;
         }
-        return length <= MOST_ESCAPED_BYTES;
+        return length <= Math.min(MOST_ESCAPED_BYTES, 2L * bytes.length);
     }
 }

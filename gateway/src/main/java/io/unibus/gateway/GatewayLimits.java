@@ -19,6 +19,7 @@ public final class GatewayLimits {
     private static final long BACKLOG_BYTES = 64L << 20;
 
     private final AtomicLong backlogBytes = new AtomicLong();
+    private final PartBudget parts = new PartBudget();
     private int requests;
     private long requestBytes;
     private int streams;
@@ -55,6 +56,10 @@ public final class GatewayLimits {
         requests += sign;
         requestBytes += (long) sign * bytes;
         streams += isStream ? sign : 0;
+    }
+
+    PartBudget parts() {
+        return parts;
     }
 
     void addBacklog(long bytes) {

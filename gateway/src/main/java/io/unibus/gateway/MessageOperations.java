@@ -31,8 +31,11 @@ final class MessageOperations {
         BusRoom room = request.roomUntilItEnds(params);
         if (room.info().policy().history().isPresent()) {
             params.text("saved").ifPresent(name -> reserve(request, room, name));
+            LossMarker losses = new LossMarker(room.id());
+            request.watch(losses);
             ManualSubscription subscription = room.subscribeManually(
-                    start, message -> request.items().offer(JsonViews.message(room.subject(), message)));
+                    start,
+                    message -> request.items().offer(losses.mark(message, JsonViews.message(room.subject(), message))));
             request.onEnd(subscription::close);
             request.items().connect(subscription::confirm, subscription::resume);
         } else {

@@ -153,12 +153,18 @@ final class OpenRequest {
 
     /** Answers with the outcome of a future. */
     <T> void answerWith(CompletableFuture<T> outcome, Function<T, JsonMap> view) {
+        answerWith(outcome, view, () -> {});
+    }
+
+    /** @param afterwards run when the outlet has the answer */
+    <T> void answerWith(CompletableFuture<T> outcome, Function<T, JsonMap> view, Runnable afterwards) {
         var unused = outcome.thenApply(view).whenComplete((result, failure) -> {
             if (failure == null) {
                 succeed(result);
             } else {
                 fail(GatewayException.of(failure));
             }
+            afterwards.run();
         });
     }
 

@@ -2,6 +2,7 @@ package io.unibus.gateway;
 
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Takes what a {@link GatewaySession} says to its program. Called on any thread, possibly with a lock, and for one request in
@@ -25,6 +26,9 @@ public interface Outlet {
 
     /** Tells that an incoming call or job is over without the program's doing. */
     default void cancelled(Json stream, GatewayException error) {}
+
+    /** Returns an event that comes, and never fails, once all that was said so far has left the memory. */
+    CompletableFuture<Boolean> written();
 
     /** Returns whether so much waits to be written that items and new work must wait for {@link GatewaySession#resume}. */
     default boolean isCongested() {

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * One side of a call: what it sends, and what the other side has sent. Both arrive whole, once and in order, or the call fails.
@@ -31,6 +32,13 @@ public interface CallStream extends Iterable<CallPart> {
 
     /** Returns the next part, of at most 16 MiB; empty after the last one. */
     Optional<CallPart> next();
+
+    /**
+     * Returns the next part like {@link #next()}, for a program that limits the memory of many calls together.
+     *
+     * @param mayHold asked with the part's length whenever that grows; false fails the read as {@code too-large}
+     */
+    Optional<CallPart> next(IntPredicate mayHold);
 
     /**
      * Returns the bytes of all parts as they arrive, in bounded memory. A failure of the call is the cause of its {@link

@@ -14,6 +14,7 @@ import io.unibus.gateway.loopback.Exchange;
 import io.unibus.gateway.loopback.HttpProblem;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -111,11 +112,23 @@ final class Answers {
     }
 
     private static void write(Exchange exchange, String head, JsonMap data) throws IOException {
-        exchange.write((head + "data: " + data + "\n\n").getBytes(UTF_8));
+        exchange.write(framed(head + "data: ", data, "\n\n"));
+    }
+
+    /** Returns JSON between two texts, without making a string of what may be large. */
+    private static byte[] framed(String before, JsonMap data, String after) {
+        byte[] head = before.getBytes(UTF_8);
+        byte[] json = data.toBytes();
+        byte[] tail = after.getBytes(UTF_8);
+        return ByteBuffer.allocate(head.length + json.length + tail.length)
+                .put(head)
+                .put(json)
+                .put(tail)
+                .array();
     }
 
     static void json(Exchange exchange, int status, String type, JsonMap body) throws IOException {
-        exchange.respond(status, type, (body + "\n").getBytes(UTF_8));
+        exchange.respond(status, type, framed("", body, "\n"));
     }
 
     static void fail(Exchange exchange, GatewayException error) throws IOException {

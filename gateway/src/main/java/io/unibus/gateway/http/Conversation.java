@@ -4,6 +4,7 @@ import io.unibus.gateway.Gateway;
 import io.unibus.gateway.GatewayException;
 import io.unibus.gateway.GatewaySession;
 import io.unibus.gateway.Outlet;
+import io.unibus.gateway.WriteProgress;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import java.time.Duration;
@@ -47,8 +48,12 @@ final class Conversation implements AutoCloseable {
     private final Map<Json, CompletableFuture<JsonMap>> others = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicBoolean wasCongested = new AtomicBoolean();
+    private final WriteProgress progress = new WriteProgress();
     private final GatewaySession session;
     private volatile boolean hasSucceeded;
+
+    /** True while the exchange, which alone uses this, writes the event that it took last. */
+    private boolean isWriting;
 
     Conversation(Gateway gateway) {
         this.session = gateway.open(new Inbox());
@@ -84,10 +89,20 @@ final class Conversation implements AutoCloseable {
 
     /** Returns the next event; empty if none comes in time. */
     Optional<Event> next(Duration wait) throws InterruptedException {
+        if (isWriting) {
+            progress.wrote();
+        }
         if (events.isEmpty() && wasCongested.getAndSet(false)) {
             session.resume();
         }
-        return Optional.ofNullable(events.poll(wait.toMillis(), TimeUnit.MILLISECONDS));
+        Optional<Event> event = Optional.ofNullable(events.poll(wait.toMillis(), TimeUnit.MILLISECONDS));
+        isWriting = event.isPresent();
+        return event;
+    }
+
+    private void add(Event event) {
+        progress.queued();
+        events.add(event);
     }
 
     void ack(Value taken) {
@@ -96,7 +111,7 @@ final class Conversation implements AutoCloseable {
 
     /** Ends the wait for events, without blocking. */
     void giveUp() {
-        events.add(new Failure(new GatewayException("cancelled", "the client has gone")));
+        add(new Failure(new GatewayException("cancelled", "the client has gone")));
     }
 
     @Override
@@ -109,27 +124,28 @@ final class Conversation implements AutoCloseable {
                     .join();
         }
         session.close();
+        progress.stop();
     }
 
     private final class Inbox implements Outlet {
         @Override
         public void open(Json stream) {
-            events.add(new Notice("open", about(stream)));
+            add(new Notice("open", about(stream)));
         }
 
         @Override
         public void item(Json stream, long seq, JsonMap value) {
-            events.add(new Value(stream, seq, value));
+            add(new Value(stream, seq, value));
         }
 
         @Override
         public void end(Json stream) {
-            events.add(new Notice("end", about(stream)));
+            add(new Notice("end", about(stream)));
         }
 
         @Override
         public void cancelled(Json stream, GatewayException error) {
-            events.add(new Notice("cancelled", about(stream).with("error", Problems.document(error))));
+            add(new Notice("cancelled", about(stream).with("error", Problems.document(error))));
         }
 
         private JsonMap about(Json stream) {
@@ -140,7 +156,7 @@ final class Conversation implements AutoCloseable {
         public void result(Json id, JsonMap result) {
             if (id.equals(MAIN)) {
                 hasSucceeded = true;
-                events.add(new Result(result));
+                add(new Result(result));
             } else {
                 Optional.ofNullable(others.remove(id)).ifPresent(answer -> answer.complete(result));
             }
@@ -149,10 +165,15 @@ final class Conversation implements AutoCloseable {
         @Override
         public void error(Json id, GatewayException error) {
             if (id.equals(MAIN)) {
-                events.add(new Failure(error));
+                add(new Failure(error));
             } else {
                 Optional.ofNullable(others.remove(id)).ifPresent(answer -> answer.completeExceptionally(error));
             }
+        }
+
+        @Override
+        public CompletableFuture<Boolean> written() {
+            return progress.written();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.unibus.gateway.stdio;
 import io.unibus.gateway.GatewayException;
 import io.unibus.gateway.GatewayLimits;
 import io.unibus.gateway.Outlet;
+import io.unibus.gateway.WriteProgress;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import java.io.BufferedOutputStream;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Turns what a session says into lines, and writes them on a thread of its own: those that wait, together. Thread-safe. */
 final class LineOutlet implements Outlet {
@@ -25,6 +27,7 @@ final class LineOutlet implements Outlet {
 
     private final OutputStream output;
     private final ArrayDeque<byte[]> lines = new ArrayDeque<>();
+    private final WriteProgress progress = new WriteProgress();
     private volatile long waitingBytes;
     private boolean isFinished;
     private boolean hasStopped;
@@ -76,12 +79,18 @@ final class LineOutlet implements Outlet {
     }
 
     @Override
+    public CompletableFuture<Boolean> written() {
+        return progress.written();
+    }
+
+    @Override
     public boolean isCongested() {
         return waitingBytes > CONGESTED_BYTES;
     }
 
     private synchronized void add(byte[] line) {
         if (!hasStopped) {
+            progress.queued();
             lines.add(line);
             waitingBytes = waitingBytes + line.length;
             notifyAll();
@@ -104,6 +113,7 @@ final class LineOutlet implements Outlet {
         try {
             for (Optional<byte[]> line = take(); line.isPresent(); line = take()) {
                 output.write(line.get());
+                progress.wrote();
                 output.write('\n');
                 if (endsCongestion(line.get())) {
                     onSpace.run();
@@ -139,6 +149,7 @@ final class LineOutlet implements Outlet {
 
     private synchronized void stop() {
         hasStopped = true;
+        progress.stop();
         lines.clear();
         waitingBytes = 0;
         notifyAll();

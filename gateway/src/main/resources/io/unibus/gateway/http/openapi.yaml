@@ -607,6 +607,7 @@ components:
         mine: {type: boolean}
         sent_at: {type: string, format: date-time}
         replay: {type: boolean}
+        after_loss: {type: boolean, description: Messages before this one have expired unread.}
         type: {type: string}
         text: {type: string}
         data: {type: string}

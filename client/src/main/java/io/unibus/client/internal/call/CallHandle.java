@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -195,7 +196,12 @@ abstract class CallHandle implements CallStream {
 
     @Override
     public final Optional<CallPart> next() {
-        WholeBody body = new WholeBody();
+        return next(WholeBody.ANY_LENGTH);
+    }
+
+    @Override
+    public final Optional<CallPart> next(IntPredicate mayHold) {
+        WholeBody body = new WholeBody(mayHold);
         for (Optional<CallMessage.Part> piece = take(); piece.isPresent(); piece = take()) {
             add(piece.get(), body);
             if (!piece.get().isContinued()) {
@@ -206,20 +212,19 @@ abstract class CallHandle implements CallStream {
     }
 
     private void add(CallMessage.Part piece, WholeBody body) {
-        if (!body.add(piece)) {
-            throw tooLarge();
-        }
+        body.add(piece).ifPresent(refusal -> {
+            cannotHold(refusal);
+            throw refusal;
+        });
     }
 
-    /** Returns the error for a body that cannot be read whole. */
-    CallException tooLarge() {
-        return WholeBody.tooLarge();
-    }
+    /** Handles that a body cannot be read whole. */
+    void cannotHold(CallException refusal) {}
 
     @Override
     public final byte[] bytes() {
         if (whole == null) {
-            WholeBody body = new WholeBody();
+            WholeBody body = new WholeBody(WholeBody.ANY_LENGTH);
             for (Optional<CallMessage.Part> piece = take(); piece.isPresent(); piece = take()) {
                 add(piece.get(), body);
             }

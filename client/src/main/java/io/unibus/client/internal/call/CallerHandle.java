@@ -36,9 +36,8 @@ final class CallerHandle extends CallHandle implements OutgoingCall {
     }
 
     @Override
-    CallException tooLarge() {
-        abort(WholeBody.tooLarge());
-        return WholeBody.tooLarge();
+    void cannotHold(CallException refusal) {
+        abort(refusal);
     }
 
     @Override

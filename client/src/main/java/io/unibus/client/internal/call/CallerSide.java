@@ -52,12 +52,12 @@ final class CallerSide extends CallSide {
     CallerSide(
             PresenceClock clock,
             CallRequest request,
-            boolean isReadWhole,
+            Optional<WholeBody> reply,
             Consumer<CallerSide> seekWorker,
             Consumer<CallerSide> onEnd) {
-        super(clock, request.timeout().orElse(isReadWhole ? CallRequest.DEFAULT_TIMEOUT : Duration.ZERO));
+        super(clock, request.timeout().orElse(reply.isPresent() ? CallRequest.DEFAULT_TIMEOUT : Duration.ZERO));
         this.request = request;
-        this.reply = isReadWhole ? Optional.of(new WholeBody()) : Optional.empty();
+        this.reply = reply;
         this.seekWorker = seekWorker;
         this.onEnd = onEnd;
     }
@@ -144,8 +144,8 @@ final class CallerSide extends CallSide {
     void partArrived() {
         if (reply.isEmpty()) {
             super.partArrived();
-        } else if (!reply.get().add(take())) {
-            abort(WholeBody.tooLarge());
+        } else {
+            reply.get().add(take()).ifPresent(this::abort);
         }
     }
 
@@ -226,7 +226,7 @@ final class CallerSide extends CallSide {
         }
         out.restart();
         in = new CallInflow();
-        reply = reply.map(partial -> new WholeBody());
+        reply = reply.map(WholeBody::anew);
         worker = Optional.empty();
         workerInfo = Optional.empty();
         openings = 0;

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -250,15 +251,16 @@ public final class RoomCalls {
 
     /** Makes a call, and waits for its whole reply. */
     public CallReply request(CallRequest request) {
-        return begin(request, true, true, call -> {}).awaitReply();
+        return begin(request, Optional.of(new WholeBody(WholeBody.ANY_LENGTH)), true, call -> {})
+                .awaitReply();
     }
 
     /** Makes a call whose whole reply completes a future, on a thread of the client. Completing that earlier cancels the call. */
-    public CompletableFuture<CallReply> requestAsync(CallRequest request) {
+    public CompletableFuture<CallReply> requestAsync(CallRequest request, IntPredicate mayHold) {
         CompletableFuture<CallReply> result = new CompletableFuture<>();
         CallerHandle handle = begin(
                 request,
-                true,
+                Optional.of(new WholeBody(mayHold)),
                 true,
                 call -> parts.runtime()
                         .executor(ClientRuntime.Work.CALLS)
@@ -273,11 +275,12 @@ public final class RoomCalls {
 
     /** @param finishes whether the request's body is all that this side sends */
     public OutgoingCall open(CallRequest request, boolean finishes) {
-        return begin(request, false, finishes, call -> {});
+        return begin(request, Optional.empty(), finishes, call -> {});
     }
 
-    private CallerHandle begin(CallRequest request, boolean isReadWhole, boolean finishes, Consumer<CallerSide> onEnd) {
-        CallerSide call = new CallerSide(clock, request, isReadWhole, chooser::seek, ended -> {
+    private CallerHandle begin(
+            CallRequest request, Optional<WholeBody> reply, boolean finishes, Consumer<CallerSide> onEnd) {
+        CallerSide call = new CallerSide(clock, request, reply, chooser::seek, ended -> {
             chooser.ended(ended);
             onEnd.accept(ended);
         });

@@ -16,6 +16,7 @@ import io.unibus.node.cli.call.ServiceScene;
 import io.unibus.node.cli.gateway.DescribedGateway.Events;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,6 +178,18 @@ class HttpGatewayIT {
             assertThat(failing.read()).isEqualTo('1');
             step.release();
             assertThatThrownBy(failing::read).hasMessageContaining("Premature EOF");
+        }
+    }
+
+    @Test
+    void writtenPartsFreeTheirSpaceAndOneBeyondTheHeapIsRefused() throws IOException {
+        String part = "x".repeat(2 << 20);
+        try (var unused =
+                        scene.alice.serve("large", call -> IntStream.range(0, 5).forEach(i -> call.send(part)));
+                var unusedToo = scene.alice.serve("largest", call -> call.send(part.repeat(8)));
+                InputStream parts = bob.send("POST /rooms/team/calls/large", "").getInputStream()) {
+            assertThat(parts.transferTo(OutputStream.nullOutputStream())).isEqualTo(5L * part.length());
+            assertThat(bob.refusal("POST /rooms/team/requests/largest", "")).endsWith("too-large");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.node.cli.gateway;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -184,6 +185,24 @@ final class StdioGatewayIT {
             alice.tell("ack", slow, "'seq':" + (i + 1));
         }
         assertThat(alice.errorCode(slow)).isEqualTo("too-slow");
+    }
+
+    @Test
+    void messageAfterExpiredOnesIsMarked() throws Exception {
+        alice.ask("rooms.create", "'subject':'brief','history':{'max_bytes':2097152}");
+        Json current = alice.open("subscribe", "'room':'brief'");
+        for (int i = 1; i <= 12; i++) {
+            alice.ask("publish", "'room':'brief','text':'" + "x".repeat(400_000) + "'");
+            alice.item(current);
+            alice.tell("ack", current, "'seq':" + i);
+        }
+
+        Json late = alice.open("subscribe", "'room':'brief','after':1");
+
+        assertThat(alice.item(late).bool("after_loss")).contains(true);
+        assertThat(alice.item(late).bool("after_loss")).isEmpty();
+        alice.ask("publish", "'room':'brief','text':'next'");
+        assertThat(alice.item(current).bool("after_loss")).isEmpty();
     }
 
     @Test
@@ -418,6 +437,9 @@ final class StdioGatewayIT {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
+                "-Xmx256m",
+                "-XX:NewRatio=7",
+                "-XX:+ExitOnOutOfMemoryError",
                 "-Xlog:class+load:file=" + directory.resolve(name + ".classes"),
                 "-cp",
                 System.getProperty("java.class.path"),
@@ -446,6 +468,40 @@ final class StdioGatewayIT {
             assertThat(program.errorCode(stream)).isEqualTo("closed");
             assertThat(gateway.waitFor()).isZero();
             assertThat(Files.readString(directory.resolve("last.classes"))).doesNotContain("io.undertow");
+        } finally {
+            gateway.destroyForcibly();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void largestPartsAndRepliesAtOnceDoNotEndTheProcess() throws Exception {
+        byte[] largest = ("€" + "x".repeat((16 << 20) - 3)).getBytes(UTF_8);
+        roomWithBob("large", false).serve("large", call -> {
+            for (int left = Integer.parseInt(call.text()); left > 0; left--) {
+                call.send(MessageType.TEXT, largest);
+            }
+        });
+        Process gateway = process("large", "--identity=" + directory.resolve("alice.seed"));
+        try (PipeProgram program = new PipeProgram(gateway.getOutputStream(), gateway.getInputStream())) {
+            String target = "'room':'large','service':'large','text':";
+            List<Json> calls = new ArrayList<>();
+            for (int i = 0; i < 6; i++) {
+                calls.add(program.open("call", target + "'1'"));
+                calls.add(program.begin("request", target + "'1'"));
+            }
+            for (Json call : calls) {
+                JsonMap line = program.next(call);
+                line = line.get("method").isPresent() ? program.next(call) : line;
+                line.object("error")
+                        .ifPresent(error -> assertThat(error.toString()).contains("too-large"));
+            }
+
+            Json alone = program.open("call", target + "'2'");
+            assertThat(program.text(alone).length()).isEqualTo(largest.length - 2);
+            program.tell("ack", alone, "'seq':1");
+            assertThat(program.text(alone).length()).isEqualTo(largest.length - 2);
+            program.result(alone);
         } finally {
             gateway.destroyForcibly();
         }

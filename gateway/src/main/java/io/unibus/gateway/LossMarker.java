@@ -1,0 +1,33 @@
+package io.unibus.gateway;
+
+import io.unibus.client.RoomMessage;
+import io.unibus.protocol.RoomId;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Marks the message of a subscription that follows a loss in its history. The client reports a loss for the room, whichever reader
+ * had it, so a message that directly follows the last one is not marked. One thread at a time marks; any may report.
+ */
+final class LossMarker implements ClientEvents.Watcher {
+    private final RoomId watched;
+    private final AtomicBoolean hasLost = new AtomicBoolean();
+    private long lastPosition = -1;
+
+    LossMarker(RoomId watched) {
+        this.watched = watched;
+    }
+
+    @Override
+    public void expired(RoomId room) {
+        if (room.equals(watched)) {
+            hasLost.set(true);
+        }
+    }
+
+    Item mark(RoomMessage message, Item item) {
+        long position = message.position().orElseThrow();
+        boolean isAfterLoss = hasLost.getAndSet(false) && position > lastPosition + 1;
+        lastPosition = position;
+        return isAfterLoss ? new Item(item.value().with("after_loss", true), item.bytes()) : item;
+    }
+}
