@@ -1066,6 +1066,62 @@ paths:
                   - $ref: "#/components/schemas/Problem"
                   - properties: { code: { enum: [not-ready, busy] } }
 
+  /console/activity:
+    get:
+      operationId: activity
+      tags: [operations]
+      summary: The traffic of the node in the last 15 minutes
+      description: Needs no authentication from the host itself; from other hosts only for admins.
+      security: [{}, { callerByName: [] }]
+      responses:
+        "200":
+          description: The samples since the node's start, or the last 180.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Activity" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/AdminOnly" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
+  /console/audit:
+    get:
+      operationId: auditLines
+      tags: [operations]
+      summary: The lines of the node's audit log, newest first
+      description: |
+        Needs no authentication from the host itself; from other hosts only for admins. One request reads at most 4 MiB of the
+        log, so a page can be short or empty and still have `next`.
+      security: [{}, { callerByName: [] }]
+      parameters:
+        - name: q
+          in: query
+          description: A part of the line, in any case, or the handle of a user whom the line names.
+          schema: { type: string, maxLength: 200 }
+        - name: before
+          in: query
+          description: The `next` of the previous page.
+          schema: { type: string }
+        - name: limit
+          in: query
+          schema: { type: integer, minimum: 1, maximum: 200, default: 50 }
+      responses:
+        "200":
+          description: One page.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/AuditPage" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/AdminOnly" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
   /openapi.yaml:
     get:
       operationId: openApi
@@ -1569,6 +1625,43 @@ components:
       properties:
         status: { type: string, const: ready }
         checks: { $ref: "#/components/schemas/Checks" }
+    Activity:
+      type: object
+      additionalProperties: false
+      required: [node, interval_seconds, window_seconds, now, samples]
+      properties:
+        node: { type: string }
+        interval_seconds: { type: integer }
+        window_seconds: { type: integer }
+        now: { type: string, format: date-time }
+        samples: { type: array, description: Oldest first., items: { $ref: "#/components/schemas/ActivitySample" } }
+    ActivitySample:
+      type: object
+      description: |
+        The counts of the `seconds` that end at `time`. Messages, bytes and connections are those of the peers that use this node;
+        they are missing if its nats-server did not answer.
+      additionalProperties: false
+      required: [time, seconds, requests, refusals]
+      properties:
+        time: { type: string, format: date-time }
+        seconds: { type: integer, minimum: 1 }
+        requests: { type: integer, description: "HTTP requests, without those for health, status, metrics and the console." }
+        refusals: { type: integer, description: "Answers with 401, 403 or 429, and logins and subscriptions that the bus refused." }
+        messages_in: { type: integer }
+        messages_out: { type: integer }
+        bytes_in: { type: integer }
+        bytes_out: { type: integer }
+        connections: { type: integer, description: Open at the end of the interval. }
+    AuditPage:
+      type: object
+      additionalProperties: false
+      required: [node, lines, handles, subjects]
+      properties:
+        node: { type: string }
+        lines: { type: array, description: "As in `docs/monitoring.md`, without the kind `starts`.", items: { type: object } }
+        handles: { type: object, description: By endpoint; empty without a quorum., additionalProperties: { type: string } }
+        subjects: { type: object, description: By room; empty without a quorum., additionalProperties: { type: string } }
+        next: { type: string, description: Present while there may be older lines. }
     Status:
       type: object
       additionalProperties: false
@@ -2056,7 +2149,7 @@ components:
     Unavailable:
       description: |
         `store-unavailable`, `quorum-unconfirmed`, `busy`: try again. `store-migrated`: use a node of the cluster to which
-        the control plane was migrated. `node-restarted`: sign the request again.
+        the control plane was migrated. `node-restarted`: sign the request again. `audit-unreadable`: mend the file on the node's host.
       headers: { Retry-After: { $ref: "#/components/headers/RetryAfter" } }
       content:
         application/problem+json:
@@ -2064,7 +2157,7 @@ components:
             title: UnavailableProblem
             allOf:
               - $ref: "#/components/schemas/Problem"
-              - properties: { code: { enum: [store-unavailable, store-migrated, quorum-unconfirmed, busy, node-restarted] } }
+              - properties: { code: { enum: [store-unavailable, store-migrated, quorum-unconfirmed, busy, node-restarted, audit-unreadable] } }
     WriteUnavailable:
       description: |
         `store-unavailable`, `quorum-unconfirmed`, `busy`: nothing was written, try again. `store-migrated`: nothing was

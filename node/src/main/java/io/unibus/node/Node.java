@@ -1,6 +1,7 @@
 package io.unibus.node;
 
 import io.unibus.embeddednats.ServerState;
+import io.unibus.node.activity.ActivityRecorder;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
@@ -137,6 +138,9 @@ public final class Node {
         NodeTls tls = components.tls();
         shutdown.add("certificate", STEP_LIMIT, tls::close);
         tls.watch(this::onCertificateRenewed);
+        ActivityRecorder activity = components.activity();
+        shutdown.add("activity", STEP_LIMIT, activity::close);
+        activity.start();
         components.backups().ifPresent(backups -> {
             shutdown.add("backups", STEP_LIMIT, backups::close);
             backups.start();

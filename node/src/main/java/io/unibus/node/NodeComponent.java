@@ -3,6 +3,7 @@ package io.unibus.node;
 import dagger.BindsInstance;
 import dagger.Component;
 import io.unibus.embeddednats.StateListener;
+import io.unibus.node.activity.ActivityRecorder;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.bus.NodeBus;
@@ -56,6 +57,8 @@ interface NodeComponent {
     Optional<BackupKeeper> backups();
 
     AuditLog auditLog();
+
+    ActivityRecorder activity();
 
     ControlPlane controlPlane();
 

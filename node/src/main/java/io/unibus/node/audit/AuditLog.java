@@ -111,7 +111,12 @@ public final class AuditLog implements ChangeListener, AutoCloseable {
     }
 
     static ChangePosition positionIn(Path dataDirectory) {
-        return positionIn(new AuditFile(file(dataDirectory), MOST_BYTES).existingFiles());
+        return positionIn(existingFiles(dataDirectory));
+    }
+
+    /** Returns the files of the log in a data directory, newest first. */
+    static List<Path> existingFiles(Path dataDirectory) {
+        return new AuditFile(file(dataDirectory), MOST_BYTES).existingFiles();
     }
 
     private static ChangePosition positionIn(List<Path> files) {

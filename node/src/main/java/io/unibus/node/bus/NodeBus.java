@@ -30,6 +30,7 @@ import io.unibus.node.bus.login.CalloutJwtIssuer;
 import io.unibus.node.bus.login.LoginGate;
 import io.unibus.node.bus.login.LoginPolicy;
 import io.unibus.node.bus.login.OpenLoginPolicy;
+import io.unibus.node.bus.system.AccountTraffic;
 import io.unibus.node.bus.system.ControlConnection;
 import io.unibus.node.bus.system.RelayedConnections;
 import io.unibus.node.bus.system.ServerRequests;
@@ -58,8 +59,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import javax.inject.Inject;
@@ -647,9 +650,18 @@ public final class NodeBus implements AutoCloseable {
 
     /** Returns what the child has counted; empty when it does not answer within 2 s. */
     public Optional<ServerStatistics> statistics() {
+        return askChild(servers::statistics);
+    }
+
+    /** Returns the traffic of the peers that use this node; empty when the child does not answer within 2 s. */
+    public Optional<AccountTraffic> peerTraffic() {
+        return askChild(id -> servers.traffic(config.name(), BusAccounts.PEERS));
+    }
+
+    private <T> Optional<T> askChild(Function<String, CompletableFuture<T>> request) {
         return serverId()
                 .filter(id -> isLoggedInToSystem())
-                .flatMap(id -> servers.statistics(id)
+                .flatMap(id -> request.apply(id)
                         .thenApply(Optional::of)
                         .exceptionally(failure -> Optional.empty())
                         .join());

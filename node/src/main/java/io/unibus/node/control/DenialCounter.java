@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -78,6 +79,13 @@ public final class DenialCounter {
                 denials.add(new Denial(key.door(), key.endpoint(), key.reason(), count.number(), count.last())));
         denials.sort(Comparator.comparingLong(Denial::count).reversed());
         return denials;
+    }
+
+    /** Returns the number of denials at a door, for any reason. */
+    public long total(Door door) {
+        return Arrays.stream(DenialReason.values())
+                .mapToLong(reason -> total(door, reason))
+                .sum();
     }
 
     /** Returns the number of denials for a reason, of all endpoints together. */

@@ -2,9 +2,11 @@ package io.unibus.node.http;
 
 import dagger.Module;
 import dagger.Provides;
+import io.unibus.node.activity.ActivityRecorder;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
+import io.unibus.node.control.DenialCounter;
 import io.unibus.node.http.bus.BusUpgrade;
 import io.unibus.node.http.bus.SpliceBudget;
 import io.unibus.node.http.routes.ApiRoutes;
@@ -27,6 +29,18 @@ public final class HttpModule {
     static HttpServer httpServer(NodeConfig config, NodeTls tls, RequestDispatcher dispatcher) {
         return new HttpServer(
                 config.http(), config.httpNames(), config.admin(), tls.serverContext(), dispatcher, HttpLimits.DEFAULT);
+    }
+
+    @Provides
+    @Singleton
+    static ActivityRecorder activity(
+            NodeBus bus,
+            HttpMetrics metrics,
+            DenialCounter denials,
+            NodeConfig config,
+            InstantSource clock,
+            LongSupplier nanoTime) {
+        return new ActivityRecorder(bus, metrics.totals(), denials, config.busAuth(), clock, nanoTime);
     }
 
     @Provides

@@ -80,6 +80,11 @@ final class AnswerFields {
         }
     }
 
+    /** Returns whether a field is within an object whose names are data, and so are not described. */
+    static boolean isFreeForm(String field) {
+        return field.matches("GET /console/audit: (lines|handles|subjects)\\..*");
+    }
+
     /** Returns the API level that the request of an answer has asked for. */
     static int askedLevel(HttpResponse<?> answer) {
         return (int)

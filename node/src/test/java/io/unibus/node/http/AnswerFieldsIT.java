@@ -267,6 +267,8 @@ final class AnswerFieldsIT {
                 call(200, "GET " + path, "");
             }
             call(426, "GET /bus", "");
+            call(200, "GET /console/activity", "");
+            call(200, "GET /console/audit?limit=5", "");
             call(404, "DELETE /nodes/{node}", "", "absent");
             call(enforcing.http(), 200, "GET /status", "");
             call(URI.create(unready.url()), 503, "GET /readyz", "");

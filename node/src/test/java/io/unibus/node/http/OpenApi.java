@@ -90,6 +90,7 @@ final class OpenApi {
     void requireDescribed(String operation, HttpResponse<String> answer) {
         Set<String> unrequested = AnswerFields.sent(operation, answer);
         unrequested.removeAll(answerFields(AnswerFields.askedLevel(answer)));
+        unrequested.removeIf(AnswerFields::isFreeForm);
         assertThat(unrequested)
                 .as(
                         "Fields that the request did not ask for. Write a new field in JsonWriter.since, and describe it with x-api-level")

@@ -2,6 +2,7 @@ package io.unibus.node.http;
 
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
+import io.unibus.node.activity.ActivityRecorder;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.NodeDirectory;
@@ -24,6 +25,7 @@ import io.unibus.node.http.routes.ApiRoutes;
 import io.unibus.node.http.routes.HttpMetrics;
 import io.unibus.node.http.routes.OperatorRoutes;
 import io.unibus.node.http.routes.ReadinessCheck;
+import io.unibus.node.http.routes.RecentRoutes;
 import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.Store;
@@ -111,6 +113,11 @@ public final class ServerParts {
                 new InvitationControl(control, store, clock),
                 new InvitationRedeemer(store, clock, System::nanoTime, busAuth, auditLog, endpoints -> {}),
                 new CallerAuthenticator(control, denials, config, clock, System::nanoTime),
+                new RecentRoutes(
+                        config,
+                        new ActivityRecorder(bus, metrics.totals(), denials, busAuth, clock, System::nanoTime),
+                        store,
+                        System::nanoTime),
                 new NodeDirectory(config, () -> "nats://127.0.0.1:4222", Optional::empty, Optional.empty()),
                 new OperatorRoutes(
                         config,

@@ -60,6 +60,17 @@ public final class ServerRequests {
         return request(serverId, "VARZ", "", LIMIT).thenApply(ServerStatistics::of);
     }
 
+    /** Returns the traffic of an account's clients with the server of this name. Fails when it does not answer. */
+    public CompletableFuture<AccountTraffic> traffic(String serverName, String account) {
+        String payload = "{\"server_name\":\"" + serverName + "\",\"exact_match\":true,\"include_unused\":true}";
+        return requestMessage("$SYS.REQ.ACCOUNT." + account + ".STATZ", payload, LIMIT)
+                .thenApply(ServerRequests::parse)
+                .thenApply(answer -> {
+                    requireNoError(answer);
+                    return AccountTraffic.of(answer);
+                });
+    }
+
     /** Returns the client ids of the open connections of an account's users to a server. */
     public Set<Long> connections(String serverId, String account) throws ExecutionException, InterruptedException {
         return subscriptionCounts(serverId, account).keySet();
@@ -120,6 +131,10 @@ public final class ServerRequests {
     }
 
     private CompletableFuture<Message> requestMessage(String serverId, String service, String payload, Duration limit) {
+        return requestMessage("$SYS.REQ.SERVER." + serverId + "." + service, payload, limit);
+    }
+
+    private CompletableFuture<Message> requestMessage(String subject, String payload, Duration limit) {
         Optional<Connection> connection = system.get();
         if (connection.isEmpty()) {
             return CompletableFuture.failedFuture(
@@ -128,10 +143,7 @@ public final class ServerRequests {
         try {
             return connection
                     .get()
-                    .requestWithTimeout(
-                            "$SYS.REQ.SERVER." + serverId + "." + service,
-                            payload.getBytes(StandardCharsets.UTF_8),
-                            limit)
+                    .requestWithTimeout(subject, payload.getBytes(StandardCharsets.UTF_8), limit)
                     .orTimeout(
                             limit.toMillis(),
                             TimeUnit.MILLISECONDS); // jnats checks its own time-outs only periodically

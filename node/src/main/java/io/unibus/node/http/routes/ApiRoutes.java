@@ -70,6 +70,7 @@ public final class ApiRoutes {
     private final HistoryRoute histories;
     private final ListAnswers lists = new ListAnswers();
     private final CallerAuthenticator callers;
+    private final RecentRoutes recent;
     private final NodeDirectory nodes;
     private final OperatorRoutes operations;
 
@@ -79,10 +80,12 @@ public final class ApiRoutes {
             InvitationControl invitations,
             InvitationRedeemer redeemer,
             CallerAuthenticator callers,
+            RecentRoutes recent,
             NodeDirectory nodes,
             OperatorRoutes operations) {
         this.nodes = nodes;
         this.control = control;
+        this.recent = recent;
         this.invitations = invitations;
         this.redeemer = redeemer;
         this.histories = new HistoryRoute(control);
@@ -198,6 +201,8 @@ public final class ApiRoutes {
                 new Route("GET", "/livez", Route.Access.ANYONE, Route.Execution.IO, operations::livez),
                 new Route("GET", "/readyz", Route.Access.ANYONE, operations::readyz),
                 new Route("GET", "/openapi.yaml", Route.Access.ANYONE, operations::openApi),
+                loopbackOrAdmin("/console/activity", recent::activity),
+                loopbackOrAdmin("/console/audit", recent::audit),
                 loopbackOrAdmin("/status", request -> operations.status(nodes.nodes())),
                 new Route("GET", "/metrics", Route.Access.LOOPBACK_OR_ADMIN, request -> {
                     if (!operations.showsMetricsToken(request)) {

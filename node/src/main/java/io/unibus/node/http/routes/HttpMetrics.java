@@ -10,6 +10,7 @@ import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.unibus.bootstrap.health.ClusterState;
+import io.unibus.node.activity.RequestCounter;
 import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.bus.system.ServerStatistics;
@@ -40,6 +41,7 @@ public final class HttpMetrics {
     private final PrometheusRegistry registry = new PrometheusRegistry();
     private final Counter requests;
     private final Histogram duration;
+    private final RequestCounter totals = new RequestCounter();
 
     private final Counter unconfirmed;
     private final NodeBus bus;
@@ -259,6 +261,12 @@ public final class HttpMetrics {
         requests.labelValues(method, route, Integer.toString(status)).inc();
         DistributionDataPoint point = duration.labelValues(method, route);
         point.observe(nanos / NANOS_PER_SECOND);
+        totals.count(route, status);
+    }
+
+    /** Returns the sums of the answers that were counted. */
+    public RequestCounter totals() {
+        return totals;
     }
 
     public String scrape() {
