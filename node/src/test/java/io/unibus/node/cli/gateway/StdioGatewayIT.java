@@ -475,6 +475,7 @@ final class StdioGatewayIT {
 
     @Test
     @Tag("long")
+    @Tag("exhaustive")
     void largestPartsAndRepliesAtOnceDoNotEndTheProcess() throws Exception {
         byte[] largest = ("€" + "x".repeat((16 << 20) - 3)).getBytes(UTF_8);
         roomWithBob("large", false).serve("large", call -> {
