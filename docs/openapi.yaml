@@ -1182,6 +1182,42 @@ paths:
         "500": { $ref: "#/components/responses/Failed" }
         "503": { $ref: "#/components/responses/Unavailable" }
 
+  /console/page/{file}:
+    get:
+      operationId: consoleFile
+      tags: [operations]
+      summary: A file of the console
+      description: A script, style sheet or picture that the page at `/` loads. The names may change with any version. For this host and admins.
+      security: [{}, { callerByName: [] }]
+      parameters:
+        - { name: file, in: path, required: true, schema: { type: string }, example: main.js }
+      responses:
+        "200":
+          description: The file.
+          content:
+            text/javascript:
+              schema: { type: string }
+            text/css:
+              schema: { type: string }
+            image/svg+xml:
+              schema: { type: string }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/AdminOnly" }
+        "404":
+          description: "`no-such-route`: the console has no such file."
+          content:
+            application/problem+json:
+              schema:
+                title: ConsoleFileNotFoundProblem
+                allOf:
+                  - $ref: "#/components/schemas/Problem"
+                  - properties: { code: { enum: [no-such-route] } }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
   /:
     get:
       operationId: console
@@ -1191,7 +1227,7 @@ paths:
       security: [{}, { callerByName: [] }]
       responses:
         "200":
-          description: A page without scripts.
+          description: A page whose scripts ask for the state, and show it.
           content:
             text/html:
               schema: { type: string }

@@ -136,6 +136,7 @@ final class RouteSamples {
         String target = parts[1].replace("{room}", room)
                 .replace("{endpoint}", endpoint)
                 .replace("{invitation}", INVITATION)
+                .replace("{file}", "main.js")
                 .replace("{node}", "n1");
         return new RequestText(
                 parts[0],

@@ -266,6 +266,7 @@ final class AnswerFieldsIT {
                     List.of("/", "/livez", "/readyz?verbose", "/status", "/metrics", "/openapi.yaml", "/nodes")) {
                 call(200, "GET " + path, "");
             }
+            call(200, "GET /console/page/{file}", "", "main.js");
             call(426, "GET /bus", "");
             call(200, "GET /console/activity", "");
             call(200, "GET /console/audit?limit=5", "");

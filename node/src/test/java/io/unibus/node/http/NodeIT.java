@@ -407,7 +407,17 @@ class NodeIT {
                 .isPresent();
         assertThat(send("", "GET", "/status", "").json().requiredBoolean("ready"))
                 .isTrue();
-        assertThat(send("", "GET", "/", "").answer().body()).doesNotContain("<script");
+        assertThat(send("", "GET", "/", "").answer().body()).contains("console/page/main.js");
+    }
+
+    @Test
+    void consoleServesItsOwnFilesAndNoOtherResource() {
+        for (String file : List.of("main.js", "theme.css", "icon.svg")) {
+            send("", "GET", "/console/page/" + file, "").expect(200);
+        }
+        for (String file : List.of("absent.js", "index.html", "..%2Fconsole%2Fmain.js", "..%2FApiRoutes.class")) {
+            send("", "GET", "/console/page/" + file, "").expect(404);
+        }
     }
 
     @Test

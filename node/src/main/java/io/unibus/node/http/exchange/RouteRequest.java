@@ -49,6 +49,10 @@ public final class RouteRequest {
         return pathParameter("node");
     }
 
+    public String file() {
+        return pathParameter("file");
+    }
+
     public Optional<Epoch> epoch() {
         return query("epoch").map(Epoch::parse);
     }

@@ -210,7 +210,8 @@ public final class ApiRoutes {
                     }
                     return operations.metrics(request);
                 }),
-                loopbackOrAdmin("/", operations::console));
+                loopbackOrAdmin("/console/page/{file}", request -> ConsoleFiles.file(request.file())),
+                loopbackOrAdmin("/", request -> ConsoleFiles.page()));
     }
 
     private HttpAnswer rooms(AdmittedCaller caller, RouteRequest request) {

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import javax.inject.Inject;
 
-/** Handles the routes for operators: health, status, metrics, the console and the description of the API. */
+/** Handles the routes for operators: health, status, metrics and the description of the API. */
 public final class OperatorRoutes {
     private final NodeConfig config;
     private final NodeInfo info;
@@ -150,10 +150,6 @@ public final class OperatorRoutes {
 
     HttpAnswer metrics(RouteRequest request) {
         return HttpAnswer.text("text/plain; version=0.0.4", metrics.scrape());
-    }
-
-    HttpAnswer console(RouteRequest request) {
-        return ConsolePage.page(info, bus, cluster, readiness.report());
     }
 
     HttpAnswer openApi(RouteRequest request) {

@@ -1,0 +1,59 @@
+// Asks the node again and again, while the page is seen.
+
+const LIMIT_SECONDS = 12;
+
+/** @typedef {{status: number, detail: string}} Failure the status is 0 if nothing answered */
+
+/**
+ * @template T
+ * @param {string} path relative, because `unibus console` or a proxy may serve the page
+ * @param {AbortSignal} cancelled
+ * @returns {Promise<{answer: T} | {failure: Failure}>}
+ */
+async function get(path, cancelled) {
+  try {
+    const signal = AbortSignal.any([cancelled, AbortSignal.timeout(LIMIT_SECONDS * 1000)]);
+    const response = await fetch(path, { signal, headers: { 'Unibus-Api-Level': '2' } });
+    if (response.ok) {
+      return { answer: await response.json() };
+    }
+    const problem = await response.json().catch(() => ({}));
+    return { failure: { status: response.status, detail: problem.detail ?? `The answer has the status ${response.status}.` } };
+  } catch {
+    return { failure: { status: 0, detail: 'The node does not answer.' } };
+  }
+}
+
+/**
+ * Starts to ask, one request at a time.
+ *
+ * @template T
+ * @param {{seconds: number, path: () => string, answered: (answer: T) => void, failed: (failure: Failure) => void}} question
+ * @returns {() => void} asks anew at once, and drops the answer that is on its way
+ */
+export function poll({ seconds, path, answered, failed }) {
+  let current = new AbortController();
+  let timer = 0;
+  async function ask() {
+    current.abort();
+    clearTimeout(timer);
+    if (document.hidden) {
+      return;
+    }
+    current = new AbortController();
+    const { signal } = current;
+    const result = await get(path(), signal);
+    if (signal.aborted) {
+      return;
+    }
+    timer = setTimeout(ask, seconds * 1000);
+    if ('answer' in result) {
+      answered(result.answer);
+    } else {
+      failed(result.failure);
+    }
+  }
+  document.addEventListener('visibilitychange', ask);
+  ask();
+  return ask;
+}

@@ -1,0 +1,88 @@
+// Buckets and histories, with their replicas on each node.
+/** @import { Cluster, Group, Histories, Status } from './status.js' */
+import { definitions, heading, html, meter, quiet, sign, state } from './dom.js';
+import { counted, number, shortened, size } from './format.js';
+
+/** Keeps the card short: the list of rooms has the replicas of every history. */
+const MOST_HISTORIES = 2;
+
+/** @param {Status} status */
+export function storageCard({ cluster, histories, store }) {
+  if (cluster) {
+    return [heading('Replicas', 'of buckets and histories'), replicaTable(cluster, histories), histories && usage(histories)];
+  }
+  return [
+    heading('Storage', 'one copy, on this host'),
+    definitions([
+      ['Store', store.kind === 'sqlite' ? 'SQLite' : store.kind],
+      ['Rooms', store.records ? number(store.records.rooms) : quiet('not known')],
+      ['Users', store.records ? number(store.records.users) : quiet('not known')],
+      ['Histories', histories ? number(histories.count) : quiet('not known')],
+    ]),
+    histories && usage(histories),
+  ];
+}
+
+/** @type {(cluster: Cluster, histories?: Histories) => Element} */
+function replicaTable(cluster, histories) {
+  const names = cluster.nodes.map((node) => node.name);
+  /** @type {(title: Node | string, ...cells: Element[]) => Element} */
+  const row = (title, ...cells) => html('tr', {}, html('th', { scope: 'row' }, title), ...cells);
+  /** @type {(content: Element) => Element} */
+  const across = (content) => html('td', { colspan: names.length }, content);
+  /** @type {(group: Group) => Element[]} */
+  const cells = (group) =>
+    group.quorum ? names.map((name) => html('td', {}, replica(group, name))) : [across(state('critical', 'no quorum'))];
+  const worst = cluster.quorum ? (histories?.not_whole.slice(0, MOST_HISTORIES) ?? []) : [];
+  const table = html(
+    'table',
+    {},
+    html('thead', {}, html('tr', {}, html('td'), ...names.map((name) => html('th', { scope: 'col', title: name }, shortened(name, 12))))),
+    html(
+      'tbody',
+      {},
+      ...cluster.buckets.map((bucket) => row(bucket.name.replace(/^UNIBUS_/, ''), ...cells(bucket))),
+      row('histories', across(historiesState(histories))),
+      ...worst.map((history) => row(html('code', { title: `Room ${history.room}` }, `…${history.room.slice(-6)}`), ...cells(history))),
+    ),
+  );
+  return html('div', { class: 'replicas' }, table);
+}
+
+/** @type {(group: Group, name: string) => Element} */
+function replica({ replicas, leader }, name) {
+  const found = replicas.find((one) => one.name === name);
+  if (!found) {
+    return quiet('none');
+  }
+  if (found.offline || !found.current) {
+    return state('critical', 'missing');
+  }
+  if (found.lag > 0) {
+    return state('warning', `${number(found.lag)} behind`);
+  }
+  return html('span', { class: 'state' }, sign('good'), name === leader ? 'leads' : html('span', { class: 'unseen' }, 'current'));
+}
+
+/** @param {Histories | undefined} histories */
+function historiesState(histories) {
+  if (!histories) {
+    return quiet('not known yet');
+  }
+  const { count, whole, without_quorum: stopped } = histories;
+  if (count === 0) {
+    return quiet('none');
+  }
+  if (stopped > 0) {
+    return state('critical', `${number(stopped)} of ${number(count)} without a quorum`);
+  }
+  return whole < count
+    ? state('warning', `${number(count - whole)} of ${number(count)} short of a replica`)
+    : state('good', `${number(count)} of ${number(count)} with all replicas`);
+}
+
+/** @param {Histories} histories */
+function usage({ count, messages, bytes, max_bytes: limit }) {
+  const text = `Histories hold ${counted(messages, 'message')}: ${size(bytes)} of ${size(limit)}`;
+  return count > 0 && html('p', { class: 'usage quiet' }, text, meter(bytes, limit));
+}

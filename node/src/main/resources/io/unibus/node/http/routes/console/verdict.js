@@ -1,0 +1,70 @@
+// The top of the page. The node judges; the page only shows its words.
+/** @import { Tone } from './dom.js' */
+/** @import { Failure } from './poll.js' */
+/** @import { Problem, Status } from './status.js' */
+import { html, quiet, sign } from './dom.js';
+import { moment } from './format.js';
+
+/** @typedef {{tone: Tone, title: string, summary: string, problems: Problem[], tolerance?: number}} Verdict */
+
+/** @type {Record<string, [Tone, string]>} */
+const VERDICTS = {
+  healthy: ['good', 'Healthy'],
+  degraded: ['warning', 'Degraded'],
+  'no-quorum': ['critical', 'No quorum'],
+};
+
+/** @type {(status: Status) => Verdict} */
+export function verdictOf({ health, ready, cluster }) {
+  if (!health) {
+    const summary = 'This node is older than 0.2 and gives no verdict. Ask it with unibus status.';
+    return { tone: ready ? 'neutral' : 'critical', title: ready ? 'Ready' : 'Not ready', summary, problems: [] };
+  }
+  const [tone, title] = VERDICTS[health.verdict] ?? ['critical', 'Not ready'];
+  const tolerance = ready && cluster ? Math.max(cluster.failure_tolerance, 0) : undefined;
+  return { tone, title, summary: health.summary, problems: health.problems, tolerance };
+}
+
+/** @type {(failure: Failure, last?: {name: string, at: number}) => Verdict} */
+export function verdictOfFailure({ status, detail }, last) {
+  const refused = status === 401 || status === 403;
+  const advice = 'Check that the node runs, and unibus console if you use it, or open the console of another node.';
+  return {
+    tone: 'critical',
+    title: refused ? 'Access refused' : `Lost contact with ${last?.name ?? 'the node'}`,
+    summary: `${last ? `What you see below is from ${moment(last.at)}. ` : ''}This page keeps trying.`,
+    problems: [{ severity: 'critical', kind: 'page', text: detail, advice: refused ? undefined : advice }],
+  };
+}
+
+/** @param {Verdict} verdict */
+export function verdictCard({ tone, title, summary, problems, tolerance }) {
+  return html(
+    'div',
+    { class: `card verdict ${tone}` },
+    html(
+      'div',
+      { class: 'lead' },
+      sign(tone),
+      html('div', {}, html('h1', {}, title), html('p', {}, summary)),
+      tolerance !== undefined &&
+        html('p', { class: 'tolerance' }, html('b', {}, `${tolerance} `), quiet(tolerance === 1 ? 'node may fail' : 'nodes may fail')),
+    ),
+    problems.length > 0 && html('ul', { 'aria-label': 'What is wrong, and what to do' }, ...problems.map(problemLine)),
+  );
+}
+
+/** @param {Problem} problem */
+function problemLine({ severity, text, advice }) {
+  return html('li', {}, sign(severity), html('b', {}, `${text} `), advice && html('span', {}, ...withCommand(advice)));
+}
+
+/**
+ * Sets apart the command with which an advice ends.
+ *
+ * @param {string} advice
+ */
+function withCommand(advice) {
+  const start = advice.lastIndexOf(': unibus ') + 2;
+  return start < 2 || /\.( |$)/.test(advice.slice(start)) ? [advice] : [advice.slice(0, start), html('code', {}, advice.slice(start))];
+}
