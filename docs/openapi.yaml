@@ -609,7 +609,7 @@ paths:
       description: |
         For admins. The other nodes take over its replicas as soon as there is a node that has none yet. The answer does not
         wait for that. Before you stop another node, wait until `GET /status` has shown each bucket with `quorum`, not
-        `replicating`, and without the removed node among its `replicas`.
+        `replicating`, and without the removed node among its `replicas`, and no history `replicating`.
       responses:
         "204": { description: The node was removed. }
         "400": { $ref: "#/components/responses/MalformedParameter" }
@@ -1705,6 +1705,9 @@ components:
       properties:
         ready: { type: boolean }
         checks: { $ref: "#/components/schemas/Checks" }
+        health: { $ref: "#/components/schemas/Health", x-api-level: 2 }
+        disk: { $ref: "#/components/schemas/StatusDisk", x-api-level: 2 }
+        histories: { $ref: "#/components/schemas/StatusHistories", x-api-level: 2 }
         node: { $ref: "#/components/schemas/StatusNode" }
         store: { $ref: "#/components/schemas/StatusStore" }
         nats: { $ref: "#/components/schemas/StatusNats" }
@@ -1723,6 +1726,68 @@ components:
             With bus-auth `soft`: callers since the node's start whose requests, logins or subscriptions `enforce` would refuse; with
             `enforce`: callers that were refused. The most frequent come first.
           items: { $ref: "#/components/schemas/Denial" }
+    Health:
+      type: object
+      additionalProperties: false
+      required: [verdict, summary, problems]
+      properties:
+        verdict: { type: string, enum: [healthy, degraded, no-quorum, not-ready], description: The node is ready with the first two. }
+        summary: { type: string }
+        problems:
+          type: array
+          description: The worst first; empty exactly when healthy.
+          items: { $ref: "#/components/schemas/HealthProblem" }
+    HealthProblem:
+      type: object
+      additionalProperties: false
+      required: [kind, severity, text, advice]
+      properties:
+        kind:
+          type: string
+          description: "`quorum`, `store`, `bus`, `nodes`, `replicas`, `histories`, `versions`, `clocks`, `modes`, `certificate`, `disk`, `backup`, `cluster`, or a later one."
+        severity: { type: string, enum: [critical, warning] }
+        text: { type: string }
+        advice: { type: string }
+    StatusDisk:
+      type: object
+      description: The disk of the data directory.
+      additionalProperties: false
+      required: [free_bytes, total_bytes]
+      properties:
+        free_bytes: { type: integer, format: int64, minimum: 0 }
+        total_bytes: { type: integer, format: int64, minimum: 1 }
+    StatusHistories:
+      type: object
+      description: Gathered every 5 seconds, and a second later for each 100 histories.
+      additionalProperties: false
+      required: [as_of, count, whole, without_quorum, replicating, messages, bytes, max_bytes, not_whole]
+      properties:
+        as_of: { $ref: "#/components/schemas/Time" }
+        count: { type: integer, minimum: 0 }
+        whole: { type: integer, minimum: 0, description: "Those with all their replicas, all current." }
+        without_quorum: { type: integer, minimum: 0 }
+        replicating: { type: integer, minimum: 0, description: Those that a running node has yet to copy. }
+        messages: { type: integer, format: int64, minimum: 0 }
+        bytes: { type: integer, format: int64, minimum: 0, description: Of one replica of each. }
+        max_bytes: { type: integer, format: int64, minimum: 0 }
+        not_whole:
+          type: array
+          description: The worst 10.
+          items: { $ref: "#/components/schemas/StatusHistory" }
+    StatusHistory:
+      type: object
+      additionalProperties: false
+      required: [room, quorum, wanted, messages, bytes, replicas]
+      properties:
+        room: { type: string }
+        leader: { type: string }
+        quorum: { type: boolean }
+        wanted: { type: integer, minimum: 1, description: The number of replicas that it should have. }
+        messages: { type: integer, format: int64, minimum: 0 }
+        bytes: { type: integer, format: int64, minimum: 0 }
+        replicas:
+          type: array
+          items: { $ref: "#/components/schemas/BucketReplica" }
     StatusNode:
       type: object
       additionalProperties: false
@@ -1734,6 +1799,7 @@ components:
         pid: { type: integer, minimum: 1 }
         started_at: { $ref: "#/components/schemas/Time" }
         data_dir: { type: string, description: The data directory. }
+        now: { $ref: "#/components/schemas/Time", x-api-level: 2 }
     StatusStore:
       type: object
       additionalProperties: false
@@ -1825,7 +1891,7 @@ components:
         failure_tolerance:
           type: integer
           minimum: 0
-          description: How many servers, whichever they are, can fail now without preventing any write.
+          description: How many servers, whichever they are, can fail now without preventing any write to a bucket or history.
         servers: { type: integer, minimum: 0, description: "Number of servers in the cluster, including absent ones." }
         replicas: { type: integer, minimum: 0, maximum: 5, description: The smallest number of replicas of any bucket. }
         meta_leader: { type: string }
@@ -1864,6 +1930,10 @@ components:
         http: { type: string, format: uri }
         replicas: { type: integer, minimum: 1, maximum: 5, description: The number of replicas of each bucket that this node is configured for. }
         bus_auth: { type: string, enum: ["off", soft, enforce], description: How it authenticates callers. }
+        answers: { type: boolean, x-api-level: 2, description: Whether its nats-server answered at `as_of`. }
+        links: { type: array, x-api-level: 2, items: { type: string }, description: The nodes to which it has a route. }
+        clock_offset_ms: { type: integer, format: int64, x-api-level: 2, description: How far its clock is ahead of this node's. }
+        leads_histories: { type: integer, minimum: 0, x-api-level: 2 }
         started_at: { $ref: "#/components/schemas/Time" }
     Bucket:
       type: object

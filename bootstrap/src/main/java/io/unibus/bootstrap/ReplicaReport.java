@@ -23,7 +23,8 @@ public record ReplicaReport(String name, boolean current, boolean offline, Durat
         return !offline && silentFor.compareTo(MAX_SILENCE) < 0;
     }
 
-    boolean isCaughtUp() {
+    /** Returns whether the replica is present, and has all entries of the log. */
+    public boolean isCaughtUp() {
         return isPresent() && lag == 0;
     }
 }

@@ -8,10 +8,16 @@ import java.util.List;
  * @param leader the name of the leader; empty if unknown
  * @param configured the configured number of replicas
  * @param followers the followers, as the leader sees them
+ * @param maxBytes the limit of its size; 0 if it has none
  */
-public record StreamReport(String leader, int configured, List<ReplicaReport> followers, Digest digest) {
+public record StreamReport(String leader, int configured, List<ReplicaReport> followers, Digest digest, long maxBytes) {
     public StreamReport {
         followers = List.copyOf(followers);
+    }
+
+    /** Creates the report of a group whose size has no limit. */
+    public StreamReport(String leader, int configured, List<ReplicaReport> followers, Digest digest) {
+        this(leader, configured, followers, digest, 0);
     }
 
     /**

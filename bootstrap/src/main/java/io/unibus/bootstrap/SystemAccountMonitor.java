@@ -12,12 +12,14 @@ import io.unibus.store.kv.ConnectionSource;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,7 +44,7 @@ public final class SystemAccountMonitor implements ServerMonitor {
      * Creates the monitor. Does not connect itself.
      *
      * @param system the connection to this node's own server, as a user of the system account
-     * @param account the account that owns the buckets
+     * @param account the account whose streams are reported
      */
     public SystemAccountMonitor(ConnectionSource system, String account) {
         this.system = system;
@@ -53,21 +55,49 @@ public final class SystemAccountMonitor implements ServerMonitor {
     @Override
     public List<ServerReport> reports() {
         List<ServerReport> reports = new ArrayList<>();
-        for (JsonValue answer : all("JSZ", streamsOfAccount)) {
+        for (JsonValue answer : all("JSZ", streamsOfAccount, LIMIT, SystemAccountMonitor::isComplete)) {
             reports.add(report(answer));
         }
         return reports;
     }
 
+    /** Returns the reports that have arrived once the named servers have answered, or at the limit. */
+    public List<ServerReport> reportsOf(Collection<String> servers, Duration limit) {
+        return all("JSZ", streamsOfAccount, limit, areFrom(servers)).stream()
+                .map(SystemAccountMonitor::report)
+                .toList();
+    }
+
+    /** Returns the names of the servers that are connected to each of the named ones, if that answers in time. */
+    public Map<String, Set<String>> routesOf(Collection<String> servers) {
+        Map<String, Set<String>> routes = new HashMap<>();
+        all("ROUTEZ", NOTHING, LIMIT, areFrom(servers))
+                .forEach(answer -> routes.put(sender(answer), remoteNames(data(answer))));
+        return routes;
+    }
+
+    private static Predicate<List<JsonValue>> areFrom(Collection<String> servers) {
+        return answers -> answers.stream()
+                .map(SystemAccountMonitor::sender)
+                .collect(Collectors.toSet())
+                .containsAll(servers);
+    }
+
+    private static String sender(JsonValue answer) {
+        return JsonValueUtils.readString(JsonValueUtils.readObject(answer, "server"), "name", "");
+    }
+
     @Override
     public Optional<Set<String>> connectedPeers() {
-        return own("ROUTEZ").map(data -> {
-            Set<String> names = new HashSet<>();
-            for (JsonValue route : JsonValueUtils.readArray(data, "routes")) {
-                names.add(JsonValueUtils.readString(route, "remote_name", ""));
-            }
-            return names;
-        });
+        return own("ROUTEZ").map(SystemAccountMonitor::remoteNames);
+    }
+
+    private static Set<String> remoteNames(JsonValue data) {
+        Set<String> names = new HashSet<>();
+        for (JsonValue route : JsonValueUtils.readArray(data, "routes")) {
+            names.add(JsonValueUtils.readString(route, "remote_name", ""));
+        }
+        return names;
     }
 
     @Override
@@ -103,8 +133,8 @@ public final class SystemAccountMonitor implements ServerMonitor {
         });
     }
 
-    /** Collects answers until the leader and all servers that it knows have answered, or until the time limit. */
-    private List<JsonValue> all(String question, byte[] body) {
+    /** Collects answers until they are complete, or until the time limit. */
+    private List<JsonValue> all(String question, byte[] body, Duration limit, Predicate<List<JsonValue>> complete) {
         List<JsonValue> answers = new ArrayList<>();
         try {
             Connection connection = system.connection();
@@ -112,8 +142,8 @@ public final class SystemAccountMonitor implements ServerMonitor {
             Subscription subscription = connection.subscribe(inbox);
             try {
                 connection.publish(PING + question, inbox, body);
-                long deadline = System.nanoTime() + LIMIT.toNanos();
-                while (!isComplete(answers)) {
+                long deadline = System.nanoTime() + limit.toNanos();
+                while (!complete.test(answers)) {
                     long left = deadline - System.nanoTime();
                     @Nullable Message answer = left > 0 ? subscription.nextMessage(Duration.ofNanos(left)) : null;
                     if (answer == null) {
@@ -200,7 +230,8 @@ public final class SystemAccountMonitor implements ServerMonitor {
                         JsonValueUtils.readLong(state, "first_seq", 0),
                         JsonValueUtils.readLong(state, "last_seq", 0),
                         JsonValueUtils.readLong(state, "num_subjects", 0),
-                        JsonValueUtils.readLong(state, "num_deleted", 0)));
+                        JsonValueUtils.readLong(state, "num_deleted", 0)),
+                Math.max(0, JsonValueUtils.readLong(JsonValueUtils.readObject(stream, "config"), "max_bytes", 0)));
     }
 
     private static List<ReplicaReport> followers(JsonValue cluster) {

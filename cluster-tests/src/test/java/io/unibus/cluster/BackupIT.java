@@ -108,7 +108,8 @@ final class BackupIT {
             assertThat(scenario.unibus()
                             .run("status", "--data-dir", node.dataDirectory().toString())
                             .output())
-                    .containsPattern("the last good one \\d+s ago\nnot ok: backup: the disk has no space");
+                    .containsPattern("the last good one \\d+s ago\n")
+                    .contains("The last backup failed: the disk has no space");
             assertThat(latestIn(backups)).isPresent();
 
             mount.change("size=32m");

@@ -6,6 +6,7 @@ import io.unibus.node.audit.AuditLog;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.DirectoryWatch;
@@ -118,6 +119,9 @@ public final class Node {
 
         await(busStarted);
         histories.start();
+        HistoryCensus census = components.historyCensus();
+        shutdown.add("history census", STEP_LIMIT, census::close);
+        census.start();
         bus.admit(
                 components.controlPlane(),
                 store,

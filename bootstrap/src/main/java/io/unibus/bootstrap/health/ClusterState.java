@@ -4,6 +4,7 @@ import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.ReplicaReport;
 import io.unibus.bootstrap.ServerReport;
 import io.unibus.bootstrap.StreamReport;
+import io.unibus.protocol.JsonWriter;
 import io.unibus.store.records.Bucket;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -80,10 +81,13 @@ public record ClusterState(
 
         /**
          * Returns the number of replicas that can fail without loss of the quorum; negative without a quorum. A replica that
-         * still fetches records does not count: it acknowledges writes, but may block an election.
+         * still fetches records does not count: it acknowledges writes, but may block an election. Nor does one whose server is silent.
          */
         int tolerance() {
-            return (int) replicas.stream().filter(ReplicaState::keepsUp).count() - Quorum.majority(configured);
+            long counting = replicas.stream()
+                    .filter(replica -> replica.keepsUp() && !replica.isMissing())
+                    .count();
+            return (int) counting - Quorum.majority(configured);
         }
     }
 
@@ -98,8 +102,21 @@ public record ClusterState(
     public record ReplicaState(
             String server, boolean leader, boolean current, boolean offline, long lag, Optional<Long> lastSequence) {
         /** Returns whether the replica is present, and is not fetching records that it has missed. */
-        boolean keepsUp() {
+        public boolean keepsUp() {
             return current && lag == 0;
+        }
+
+        /** Returns whether its server does not answer for it. Its lag means nothing then. */
+        public boolean isMissing() {
+            return offline || lastSequence.isEmpty();
+        }
+
+        public void writeFields(JsonWriter json) {
+            json.field("name", server);
+            json.field("current", current);
+            json.field("offline", offline);
+            json.field("lag", lag);
+            lastSequence.ifPresent(sequence -> json.field("last_sequence", sequence));
         }
     }
 
@@ -158,13 +175,7 @@ public record ClusterState(
         if (!clustered) {
             return single(bucket, held);
         }
-        Optional<String> leader = held.entrySet().stream()
-                .filter(entry -> entry.getValue().leader().equals(entry.getKey()))
-                // an isolated server still reports itself as leader; the real leader has more present followers
-                .max(Comparator.comparingLong(entry -> entry.getValue().followers().stream()
-                        .filter(ReplicaReport::isPresent)
-                        .count()))
-                .map(Map.Entry::getKey);
+        Optional<String> leader = leaderOf(held);
         int configured =
                 held.values().stream().mapToInt(StreamReport::configured).max().orElse(0);
         List<ReplicaState> replicas = new ArrayList<>();
@@ -189,6 +200,17 @@ public record ClusterState(
                 configured > 0 && current >= Quorum.majority(configured),
                 isReplicating(replicas, configured, meta),
                 held.size() == configured ? identical(held) : Optional.empty());
+    }
+
+    /** Returns the leader of a group, given the reports of its replicas by the names of their servers. */
+    static Optional<String> leaderOf(Map<String, StreamReport> held) {
+        return held.entrySet().stream()
+                .filter(entry -> entry.getValue().leader().equals(entry.getKey()))
+                // an isolated server still reports itself as leader; the real leader has more present followers
+                .max(Comparator.comparingLong(entry -> entry.getValue().followers().stream()
+                        .filter(ReplicaReport::isPresent)
+                        .count()))
+                .map(Map.Entry::getKey);
     }
 
     /**

@@ -4,8 +4,11 @@ import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.unibus.store.kv.ConnectionSource;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -72,6 +75,21 @@ public final class HeartbeatExchange implements AutoCloseable {
      */
     public List<String> problems() {
         return conditions.sentences();
+    }
+
+    /** Returns the same by keys whose first word is {@code name}, {@code clock}, {@code version} or {@code bus-auth}. */
+    public Map<String, String> conflicts() {
+        return table.problems();
+    }
+
+    /** Returns how far the clock of this node, and of each with a recent heartbeat, is ahead of this node's. */
+    public Map<String, Duration> clockOffsets() {
+        return table.clockOffsets();
+    }
+
+    /** Returns the names of the other nodes that were heard since the start. */
+    public Set<String> everHeard() {
+        return table.lastRecordLevels().keySet();
     }
 
     private void check() {

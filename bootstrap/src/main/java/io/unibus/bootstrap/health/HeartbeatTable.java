@@ -103,6 +103,13 @@ final class HeartbeatTable {
         return List.copyOf(byName.values());
     }
 
+    /** Returns how far the clock of each node with a recent heartbeat is ahead of this node's, by name. */
+    synchronized Map<String, Duration> clockOffsets() {
+        Map<String, Duration> offsets = new TreeMap<>(Map.of(ownName, Duration.ZERO));
+        present().forEach(heard -> offsets.putIfAbsent(heard.heartbeat.name(), heard.offset()));
+        return offsets;
+    }
+
     /** Returns the last process of each name. */
     private Collection<Heard> latest() {
         long now = nanoTime.getAsLong();

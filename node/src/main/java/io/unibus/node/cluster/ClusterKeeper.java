@@ -390,6 +390,25 @@ public final class ClusterKeeper implements AutoCloseable {
         return problems;
     }
 
+    /** Returns the mistakes in the set-up of the cluster, each with what to do. */
+    public List<String> troubles() {
+        return Stream.concat(bus.clusterTroubles().stream(), responder.problems().stream())
+                .toList();
+    }
+
+    /** Returns why the own server is suspended, if it is. */
+    public Optional<String> suspension() {
+        return guard.suspended();
+    }
+
+    public HeartbeatExchange heartbeats() {
+        return heartbeats;
+    }
+
+    public ClusterSurvey survey() {
+        return new ClusterSurvey(bus);
+    }
+
     /** Returns how often the own server was suspended because this node was isolated from the quorum. */
     public long suspensions() {
         return guard.suspensions();

@@ -139,6 +139,8 @@ final class AnswerFieldsIT {
         tour.operations();
         Set<String> expected = DESCRIPTION.answerFields(level.number());
         expected.remove("GET /status: cluster.meta_leader"); // released, and only in a cluster of several servers
+        // Only in a cluster too. Their level is that of the list, which is provoked.
+        expected.removeIf(field -> field.matches("GET /status: histories\\.not_whole.+"));
         if (Version.commit().isEmpty()) {
             expected.remove("GET /status: node.commit");
         }

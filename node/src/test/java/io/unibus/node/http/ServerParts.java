@@ -16,6 +16,8 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.InvitationControl;
 import io.unibus.node.control.InvitationRedeemer;
+import io.unibus.node.health.HealthCheck;
+import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.history.TestHistories;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.auth.CallerAuthenticator;
@@ -106,6 +108,7 @@ public final class ServerParts {
                 UserLimits.NONE);
         NodeTls tls = new NodeTls(config, clock);
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
+        HistoryCensus census = new HistoryCensus(config, bus, Optional.empty(), clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         this.metrics = new HttpMetrics(info, bus, Optional.empty(), denials, readiness, store, Optional.empty());
         this.routes = new ApiRoutes(
@@ -126,6 +129,7 @@ public final class ServerParts {
                         tls,
                         Optional.empty(),
                         readiness,
+                        new HealthCheck(config, Optional.empty(), census, tls, Optional.empty(), clock),
                         metrics,
                         denials,
                         store,

@@ -25,7 +25,7 @@ public final class ClusterCommand extends BaseCommand {
             description = {
                 "Remove a node whose host or disk is gone for good. For admins.",
                 "",
-                "Its copies of the records are replaced as soon as there is a node that has none yet: start a new"
+                "Its copies of records and histories are replaced as soon as there is a node that has none yet: start a new"
                         + " node under a new name, before or after. A running node is not removed.",
                 "",
                 "Waits for up to 5 minutes until the running nodes have these copies, and exits with 69 if they do"
@@ -62,10 +62,10 @@ public final class ClusterCommand extends BaseCommand {
                     () -> out().println("removed node " + name + " from the cluster; waiting for the others to take"
                             + " over its replicas"));
             out().flush();
-            JsonObject cluster = new ReplicaTakeover(name, () -> client.request("GET", "/status", new byte[0]))
+            JsonObject status = new ReplicaTakeover(name, () -> client.request("GET", "/status", new byte[0]))
                     .await(TAKEOVER_LIMIT);
             if (!json.isSet()) {
-                StatusCommand.printSummary(cluster, out());
+                StatusCommand.printSummary(status, out());
             }
         }
     }

@@ -8,14 +8,15 @@ import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Waits until the running nodes have taken over the replicas of a removed one. Until then a bucket may have only two
- * replicas: if one of them stops, the bucket has no quorum, and without one the second node cannot be removed either.
+ * Waits until the running nodes have taken over the replicas of a removed one. Until then a bucket or history may have only two
+ * replicas: if one of them stops, it has no quorum, and without one the second node cannot be removed either.
  */
 final class ReplicaTakeover {
     private static final long POLL_MILLIS = 200;
@@ -35,7 +36,7 @@ final class ReplicaTakeover {
     }
 
     /**
-     * Waits for the takeover, and returns the object {@code cluster} of the status that shows it. Does not wait for
+     * Waits for the takeover, and returns the status that shows it. Does not wait for
      * replicas that no running node can take.
      *
      * @throws FatalException after the limit, with what the node reported last
@@ -45,17 +46,24 @@ final class ReplicaTakeover {
         while (true) {
             String obstacle;
             try {
-                JsonObject cluster = JsonObject.parseAnswer(status.get())
-                        .object("cluster")
+                JsonObject answer = JsonObject.parseAnswer(status.get());
+                JsonObject cluster = answer.object("cluster")
                         .orElseThrow(() -> new MalformedException("status", "it shows no cluster"));
                 List<JsonObject> buckets = cluster.objects("buckets");
                 buckets.stream()
                         .filter(this::isTakenOver)
                         .forEach(bucket -> takenOver.add(bucket.requiredString("name")));
-                if (takenOver.size() == buckets.size() && !predatesRemoval(cluster)) {
-                    return cluster;
+                long copying = answer.object("histories")
+                        .map(all -> all.requiredLong("replicating"))
+                        .orElse(0L);
+                if (takenOver.size() == buckets.size() && copying == 0 && !predatesRemoval(cluster)) {
+                    return answer;
                 }
-                obstacle = String.join("; ", cluster.strings("problems"));
+                List<String> obstacles = new ArrayList<>(cluster.strings("problems"));
+                if (copying > 0) {
+                    obstacles.add("histories still to be copied: " + copying);
+                }
+                obstacle = String.join("; ", obstacles);
             } catch (ClientException | MalformedException e) { // as during an election
                 obstacle = String.valueOf(e.getMessage());
             }
@@ -95,6 +103,6 @@ final class ReplicaTakeover {
                 ExitCode.UNAVAILABLE,
                 "node " + removed + " was removed, but the others have not taken over its replicas "
                         + PrintableText.of(when)
-                        + ": stop no other node until `unibus status` names no problem of a bucket");
+                        + ": stop no other node until `unibus cluster safe-to-stop` allows it");
     }
 }

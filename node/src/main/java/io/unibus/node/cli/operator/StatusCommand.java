@@ -21,7 +21,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,8 +29,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description =
-                "Show the state of a node and, in a cluster, of all its nodes and buckets: leaders, replicas and how"
-                        + " far they are behind, and how many more nodes may fail. Exit code 69 when the node is not ready.",
+                "Show whether a node and its cluster are healthy, what is wrong and what to do, how many more nodes may"
+                        + " fail, and the replicas of buckets and histories. Exit code 69 when the node is not ready.",
         footer = {
             "",
             "Examples:",
@@ -75,8 +74,13 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         if (json) {
             out().println(new String(answer, StandardCharsets.UTF_8));
         } else {
+            if (status.object("health").isPresent() || status.object("cluster").isPresent()) {
+                printSummary(status, out());
+                out().println();
+            }
             printNode(asked, status);
             status.object("cluster").ifPresent(this::printCluster);
+            status.object("histories").ifPresent(histories -> HealthPrinter.printHistories(histories, out()));
             if (denials) {
                 printDenials(status);
             }
@@ -113,6 +117,16 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         printLocation(asked, status);
         status.object("tls").ifPresent(this::printCertificate);
         status.object("backup").ifPresent(this::printBackup);
+        if (status.object("health").isEmpty()) {
+            printFailures(status);
+        }
+    }
+
+    /** Prints the problems of a node of unibus 0.0 or 0.1, which has no verdict. */
+    private void printFailures(JsonObject status) {
+        status.object("tls").stream()
+                .flatMap(tls -> tls.strings("problems").stream())
+                .forEach(problem -> printLine("not ok: tls: " + problem));
         status.stringMap("checks").forEach((name, result) -> {
             if (!result.equals("ok")) {
                 printLine("not ok: " + name + ": " + result);
@@ -142,7 +156,6 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     private void printCertificate(JsonObject tls) {
         printLine("TLS " + tls.requiredString("mode") + ", certificate until "
                 + tls.requiredInstant("certificate_expires_at"));
-        tls.strings("problems").forEach(problem -> printLine("not ok: tls: " + problem));
     }
 
     private void printBackup(JsonObject backup) {
@@ -150,13 +163,11 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
                 .map(seconds -> "the last good one " + TableWidth.age(Duration.ofSeconds(seconds)))
                 .orElse("no good one yet");
         printLine("Backups in " + backup.requiredString("directory") + ", " + last);
-        backup.string("problem").ifPresent(problem -> printLine("not ok: backup: " + problem));
     }
 
     private void printCluster(JsonObject cluster) {
         out().println();
-        printSummary(cluster, out());
-        out().println();
+        printLine("Cluster " + cluster.requiredString("name"));
         TextTable nodes = new TextTable("NODE", "SEEN", "VERSION", "BUS-AUTH", "HTTP", "STARTED");
         for (JsonObject node : cluster.objects("nodes")) {
             nodes.row(
@@ -174,22 +185,27 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         out().println();
         TextTable buckets = new TextTable("BUCKET", "LEADER", "QUORUM", "REPLICAS");
         for (JsonObject bucket : cluster.objects("buckets")) {
-            buckets.row(
-                    bucket.requiredString("name"),
-                    bucket.string("leader").orElse("none"),
-                    bucket.requiredBoolean("quorum") ? "yes" : "NO",
-                    replicas(bucket.objects("replicas")));
+            HealthPrinter.addRow(buckets, bucket.requiredString("name"), bucket);
         }
         buckets.print(out()); // a shortened list of replicas could hide one that is offline
     }
 
-    /** Prints how many more nodes may fail, the problems of the cluster, and what waits for an upgrade. */
-    static void printSummary(JsonObject cluster, PrintWriter out) {
-        out.println(PrintableText.of("Cluster " + cluster.requiredString("name") + ": " + tolerance(cluster)));
-        cluster.strings("problems").forEach(problem -> out.println(PrintableText.of("  " + problem)));
-        cluster.object("record_level")
+    /** Prints the verdict, how many more nodes may fail, the problems, and what waits for an upgrade. */
+    static void printSummary(JsonObject status, PrintWriter out) {
+        Optional<JsonObject> cluster = status.object("cluster");
+        status.object("health")
+                .ifPresentOrElse(
+                        health -> HealthPrinter.printVerdict(health, out),
+                        () -> cluster.ifPresent(older -> printWithoutVerdict(older, out)));
+        cluster.flatMap(fields -> fields.object("record_level"))
                 .filter(level -> !level.strings("waiting").isEmpty())
                 .ifPresent(level -> out.println(PrintableText.of("  " + waiting(level))));
+    }
+
+    /** Prints what a node of unibus 0.0 or 0.1 says of its cluster. */
+    private static void printWithoutVerdict(JsonObject cluster, PrintWriter out) {
+        out.println(PrintableText.of("Cluster " + cluster.requiredString("name") + ": " + tolerance(cluster)));
+        cluster.strings("problems").forEach(problem -> out.println(PrintableText.of("  " + problem)));
     }
 
     private static String waiting(JsonObject level) {
@@ -228,18 +244,5 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         return more == 0
                 ? "works, and the loss of one more node stops it"
                 : "works, and survives the loss of " + more + (more == 1 ? " more node" : " more nodes");
-    }
-
-    private static String replicas(List<JsonObject> replicas) {
-        return replicas.stream().map(StatusCommand::replica).collect(Collectors.joining(", "));
-    }
-
-    private static String replica(JsonObject replica) {
-        String name = replica.requiredString("name");
-        if (replica.requiredBoolean("offline")) {
-            return name + " (offline)";
-        }
-        long lag = replica.requiredLong("lag");
-        return name + (replica.requiredBoolean("current") && lag == 0 ? "" : " (behind by " + lag + ")");
     }
 }

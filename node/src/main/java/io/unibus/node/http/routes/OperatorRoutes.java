@@ -1,13 +1,12 @@
 package io.unibus.node.http.routes;
 
 import io.undertow.util.StatusCodes;
-import io.unibus.bootstrap.health.ClusterState;
-import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.DenialCounter;
+import io.unibus.node.health.HealthCheck;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.host.Version;
 import io.unibus.node.http.exchange.HttpAnswer;
@@ -25,10 +24,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import javax.inject.Inject;
 
 /** Handles the routes for operators: health, status, metrics and the description of the API. */
@@ -39,6 +36,7 @@ public final class OperatorRoutes {
     private final NodeTls tls;
     private final Optional<ClusterKeeper> cluster;
     private final ReadinessCheck readiness;
+    private final HealthCheck health;
     private final HttpMetrics metrics;
     private final DenialCounter denials;
     private final Store store;
@@ -52,6 +50,7 @@ public final class OperatorRoutes {
             NodeTls tls,
             Optional<ClusterKeeper> cluster,
             ReadinessCheck readiness,
+            HealthCheck health,
             HttpMetrics metrics,
             DenialCounter denials,
             Store store,
@@ -65,6 +64,7 @@ public final class OperatorRoutes {
         this.bus = bus;
         this.tls = tls;
         this.readiness = readiness;
+        this.health = health;
         this.metrics = metrics;
     }
 
@@ -93,11 +93,13 @@ public final class OperatorRoutes {
     }
 
     HttpAnswer status(BusNodes nodes) {
-        ReadinessCheck.Report report = readiness.report();
-        Optional<RecordCounts> counts = counts();
+        ReadinessCheck.Report report = health.showsNoQuorum() ? readiness.reportUnlessFailing() : readiness.report();
+        Optional<RecordCounts> counts = report.isReady() || cluster.isEmpty() ? counts() : Optional.empty();
+        HealthCheck.Report found = health.report(report.failures());
         return HttpAnswer.json(200, json -> {
             json.field("ready", report.isReady());
             writeChecks(json, report.details());
+            json.since(ApiLevel.V2, later -> writeHealth(found, later));
             json.object("node", node -> {
                 node.field("name", info.name());
                 node.field("version", info.version());
@@ -105,17 +107,19 @@ public final class OperatorRoutes {
                 node.field("pid", info.pid());
                 node.field("started_at", info.startedAt());
                 node.field("data_dir", config.dataDir().toString());
+                node.since(ApiLevel.V2, later -> later.field("now", found.at().truncatedTo(ChronoUnit.MILLIS)));
             });
             json.object("store", fields -> {
                 fields.field("kind", info.store());
                 fields.field("replicas", config.replicas());
-                counts.ifPresent(found -> fields.object("records", records -> {
-                    records.field("users", found.users());
-                    records.field("rooms", found.rooms());
+                counts.ifPresent(counted -> fields.object("records", records -> {
+                    records.field("users", counted.users());
+                    records.field("rooms", counted.rooms());
                 }));
             });
             json.object("nats", this::writeBus);
-            cluster.ifPresent(keeper -> json.object("cluster", fields -> writeCluster(keeper, fields)));
+            cluster.ifPresent(keeper -> json.object(
+                    "cluster", fields -> new ClusterAnswer(keeper, found).writeFields(clusterName(), fields)));
             json.since(
                     ApiLevel.V2,
                     later -> later.strings(
@@ -130,6 +134,17 @@ public final class OperatorRoutes {
                     later -> backups.ifPresent(keeper -> later.object("backup", keeper.state()::writeFields)));
             json.array("denials", denials.all(), OperatorRoutes::writeDenial);
         });
+    }
+
+    private String clusterName() {
+        return config.cluster().map(NodeConfig.ClusterConfig::name).orElse(info.name());
+    }
+
+    private static void writeHealth(HealthCheck.Report found, JsonWriter json) {
+        json.object("health", found.health()::writeFields);
+        found.disk().ifPresent(disk -> json.object("disk", disk::writeFields));
+        found.histories()
+                .ifPresent(all -> json.object("histories", fields -> all.writeFields(found.cluster(), fields)));
     }
 
     /** Returns the number of records; empty while the store does not answer, which the checks report. */
@@ -178,63 +193,6 @@ public final class OperatorRoutes {
         json.field("mode", report.mode().toString());
         json.field("certificate_expires_at", report.expires());
         json.strings("problems", report.problems());
-    }
-
-    private void writeCluster(ClusterKeeper keeper, JsonWriter json) {
-        ClusterState state = keeper.state();
-        json.field("name", config.cluster().map(NodeConfig.ClusterConfig::name).orElse(info.name()));
-        json.field("as_of", state.at().truncatedTo(ChronoUnit.MILLIS));
-        json.field("quorum", state.buckets().stream().allMatch(ClusterState.BucketState::quorum));
-        json.field("failure_tolerance", state.tolerance());
-        json.field("servers", state.clusterSize());
-        json.field("replicas", state.replicas());
-        state.metaLeader().ifPresent(leader -> json.field("meta_leader", leader));
-        json.strings("problems", keeper.problems());
-        json.since(ApiLevel.V2, later -> later.object("record_level", keeper.recordGate()::writeFields));
-        json.array("nodes", nodes(keeper, state), OperatorRoutes::writeNode);
-        json.array("buckets", state.buckets(), OperatorRoutes::writeBucket);
-    }
-
-    /** A node of the cluster. The heartbeat is missing if only its server is known, from the state of the cluster. */
-    private record NodeLine(String name, Optional<Heartbeat> heartbeat) {}
-
-    private static List<NodeLine> nodes(ClusterKeeper keeper, ClusterState state) {
-        Map<String, NodeLine> nodes = new TreeMap<>();
-        state.buckets().stream()
-                .flatMap(bucket -> bucket.replicas().stream())
-                .map(ClusterState.ReplicaState::server)
-                .forEach(name -> nodes.put(name, new NodeLine(name, Optional.empty())));
-        state.servers().forEach(name -> nodes.put(name, new NodeLine(name, Optional.empty())));
-        state.absent().forEach(name -> nodes.put(name, new NodeLine(name, Optional.empty())));
-        keeper.nodes().forEach(node -> nodes.put(node.name(), new NodeLine(node.name(), Optional.of(node))));
-        return List.copyOf(nodes.values());
-    }
-
-    private static void writeNode(NodeLine node, JsonWriter json) {
-        json.field("name", node.name());
-        json.field("alive", node.heartbeat().isPresent());
-        node.heartbeat().ifPresent(heartbeat -> {
-            json.field("version", heartbeat.version());
-            json.field("http", heartbeat.http());
-            json.field("replicas", heartbeat.replicas());
-            json.field("bus_auth", heartbeat.busAuth());
-            json.field("started_at", heartbeat.startedAt());
-        });
-    }
-
-    private static void writeBucket(ClusterState.BucketState bucket, JsonWriter json) {
-        json.field("name", bucket.bucket().bucketName());
-        bucket.leader().ifPresent(leader -> json.field("leader", leader));
-        json.field("quorum", bucket.quorum());
-        json.field("replicating", bucket.replicating());
-        bucket.identical().ifPresent(identical -> json.field("identical", identical));
-        json.array("replicas", bucket.replicas(), (replica, object) -> {
-            object.field("name", replica.server());
-            object.field("current", replica.current());
-            object.field("offline", replica.offline());
-            object.field("lag", replica.lag());
-            replica.lastSequence().ifPresent(sequence -> object.field("last_sequence", sequence));
-        });
     }
 
     private static void writeDenial(DenialCounter.Denial denial, JsonWriter json) {

@@ -44,6 +44,7 @@ public final class ReadinessCheck {
     private final LongSupplier nanoTime;
     private final Duration timeLimit;
     private @Nullable StoreCheck latest;
+    private volatile @Nullable Result lastResult;
     private String lastLogged = OK;
 
     @Inject
@@ -69,6 +70,13 @@ public final class ReadinessCheck {
         boolean isReady() {
             return checks.values().stream().allMatch(OK::equals);
         }
+
+        /** Returns the details of the checks that failed. */
+        Map<String, String> failures() {
+            Map<String, String> failed = new LinkedHashMap<>(details);
+            failed.values().removeIf(OK::equals);
+            return failed;
+        }
     }
 
     /** @param detail the message of the store, which can contain paths */
@@ -77,7 +85,19 @@ public final class ReadinessCheck {
     private record StoreCheck(long begunAtNanos, CompletableFuture<Result> result) {}
 
     Report report() {
-        Result stored = storeResult();
+        return reportOf(storeResult());
+    }
+
+    /**
+     * Repeats the last result of the store if that is a failure, and checks otherwise. For callers that know why the store
+     * fails: a write without a quorum takes the whole time limit.
+     */
+    Report reportUnlessFailing() {
+        @Nullable Result last = lastResult;
+        return last == null || last.summary().equals(OK) ? report() : reportOf(last);
+    }
+
+    private Report reportOf(Result stored) {
         String nats = bus.problem().orElse(OK);
         return new Report(checks(stored.summary(), nats), checks(stored.detail(), nats));
     }
@@ -95,7 +115,9 @@ public final class ReadinessCheck {
         if (shared.equals(mine)) {
             checkStore(mine.result());
         }
-        return await(shared);
+        Result result = await(shared);
+        lastResult = result;
+        return result;
     }
 
     private synchronized StoreCheck latestOr(StoreCheck fresh) {

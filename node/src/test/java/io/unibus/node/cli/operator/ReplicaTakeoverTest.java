@@ -64,6 +64,17 @@ class ReplicaTakeoverTest {
     }
 
     @Test
+    void waitsForTheHistories() {
+        assertEndsWithTheLastOf(withHistoriesReplicating(2), withHistoriesReplicating(1), withHistoriesReplicating(0));
+    }
+
+    private static byte[] withHistoriesReplicating(int count) {
+        String buckets = new String(status(WHOLE), StandardCharsets.UTF_8);
+        return ("{\"histories\":{\"replicating\":" + count + "}," + buckets.substring(1))
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Test
     void bucketsNeedNotBeWholeAtTheSameMoment() {
         assertEndsWithTheLastOf(status(WHOLE, BEHIND), status(WHOLE, BEHIND), status(BEHIND, WHOLE));
     }
@@ -84,7 +95,7 @@ class ReplicaTakeoverTest {
                 .isInstanceOf(FatalException.class)
                 .hasMessage(
                         "node c was removed, but the others have not taken over its replicas after 0 s (d is behind):"
-                                + " stop no other node until `unibus status` names no problem of a bucket");
+                                + " stop no other node until `unibus cluster safe-to-stop` allows it");
     }
 
     @Test

@@ -34,13 +34,13 @@ final class StatusCommandTest {
 
     private static List<String> summary(RecordGate gate) {
         StringWriter out = new StringWriter();
-        JsonObject cluster = JsonObject.parse(JsonWriter.object(json -> {
+        JsonObject status = JsonObject.parse(JsonWriter.object(all -> all.object("cluster", json -> {
             json.field("name", "c");
             json.field("quorum", true);
             json.field("failure_tolerance", 1);
             json.object("record_level", gate::writeFields);
-        }));
-        StatusCommand.printSummary(cluster, new PrintWriter(out, true));
+        })));
+        StatusCommand.printSummary(status, new PrintWriter(out, true));
         return out.toString().lines().toList();
     }
 }

@@ -1,0 +1,77 @@
+package io.unibus.node.cli.operator;
+
+import io.unibus.node.cli.terminal.PrintableText;
+import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.protocol.JsonObject;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** Prints the parts of a node's status that nodes of unibus 0.1 do not have: the verdict, and the histories. */
+final class HealthPrinter {
+    private HealthPrinter() {}
+
+    /** Prints the verdict, and each problem with what to do. */
+    static void printVerdict(JsonObject health, PrintWriter out) {
+        String verdict = health.requiredString("verdict").replace('-', ' ').toUpperCase(Locale.ROOT);
+        out.println(PrintableText.of(verdict + ": " + health.requiredString("summary")));
+        for (JsonObject problem : health.objects("problems")) {
+            out.println(PrintableText.of("  - " + problem.requiredString("text")));
+            out.println(PrintableText.of("    " + problem.requiredString("advice")));
+        }
+    }
+
+    /** Prints the total usage, and the histories that are not whole. Prints nothing if no room has a history. */
+    static void printHistories(JsonObject histories, PrintWriter out) {
+        long count = histories.requiredLong("count");
+        if (count == 0) {
+            return;
+        }
+        long messages = histories.requiredLong("messages");
+        long whole = histories.requiredLong("whole");
+        out.println();
+        out.println("Histories: " + count + ", " + whole + " with all replicas current; " + messages
+                + (messages == 1 ? " message, " : " messages, ") + size(histories.requiredLong("bytes")) + " of "
+                + size(histories.requiredLong("max_bytes")));
+        List<JsonObject> shown = histories.objects("not_whole");
+        if (shown.isEmpty()) {
+            return;
+        }
+        TextTable table = new TextTable("HISTORY OF", "LEADER", "QUORUM", "REPLICAS");
+        shown.forEach(history -> addRow(table, history.requiredString("room"), history));
+        table.print(out);
+        if (count - whole > shown.size()) {
+            out.println("and " + (count - whole - shown.size()) + " more");
+        }
+    }
+
+    /** Adds the name, leader, quorum and replicas of a bucket or history. */
+    static void addRow(TextTable table, String name, JsonObject group) {
+        table.row(
+                name,
+                group.string("leader").orElse("none"),
+                group.requiredBoolean("quorum") ? "yes" : "NO",
+                group.objects("replicas").stream().map(HealthPrinter::replica).collect(Collectors.joining(", ")));
+    }
+
+    private static String replica(JsonObject replica) {
+        String name = replica.requiredString("name");
+        if (replica.requiredBoolean("offline")
+                || replica.number("last_sequence").isEmpty()) {
+            return name + " (missing)";
+        }
+        long lag = replica.requiredLong("lag");
+        if (lag > 0) {
+            return name + " (behind by " + lag + ")";
+        }
+        return replica.requiredBoolean("current") ? name : name + " (not current)";
+    }
+
+    private static String size(long bytes) {
+        int unit = Math.min(4, (63 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10);
+        return unit == 0
+                ? bytes + " B"
+                : String.format(Locale.ROOT, "%.1f %ciB", bytes / Math.pow(1024, unit), "KMGT".charAt(unit - 1));
+    }
+}

@@ -1,0 +1,196 @@
+package io.unibus.node.health;
+
+import static io.unibus.node.health.Sentences.byNumber;
+import static io.unibus.node.health.Sentences.listed;
+
+import io.unibus.bootstrap.Quorum;
+import io.unibus.bootstrap.health.ClusterState;
+import io.unibus.bootstrap.health.ClusterState.BucketState;
+import io.unibus.bootstrap.health.Heartbeat;
+import io.unibus.node.health.Finding.Kind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Finds the problems of a cluster. */
+final class ClusterFindings {
+    private static final String WAIT =
+            "Replicas catch up by themselves once their nodes run. Before you stop a node: unibus cluster safe-to-stop";
+
+    private ClusterFindings() {}
+
+    /** @param hasQuorum false leaves out what only follows from the loss of the quorum */
+    static List<Finding> of(ClusterFacts facts, Optional<Histories> histories, boolean hasQuorum) {
+        List<Finding> found = new ArrayList<>();
+        ClusterState state = facts.state();
+        if (!hasQuorum) {
+            found.add(lostQuorum(facts));
+        } else if (!state.servers().isEmpty()) {
+            absentNodes(state).ifPresent(found::add);
+            if (state.clusterSize() > 1 && state.metaLeader().isEmpty()) {
+                found.add(Finding.warning(
+                        Kind.CLUSTER,
+                        "The cluster has no meta leader, so no history can be created.",
+                        "Wait some seconds for the election. If it lasts, check the network between the nodes."));
+            }
+            found.addAll(buckets(state));
+            histories.ifPresent(all -> found.addAll(histories(all)));
+        }
+        facts.conflicts().forEach((key, line) -> found.add(conflict(key, line)));
+        differentReplicas(facts.nodes()).ifPresent(found::add);
+        for (String trouble : facts.troubles()) {
+            found.add(Finding.warning(
+                    Kind.CLUSTER,
+                    "A node cannot join the cluster: " + trouble + ".",
+                    "Correct that on the node, and start it again."));
+        }
+        return found;
+    }
+
+    private static Finding lostQuorum(ClusterFacts facts) {
+        ClusterState state = facts.state();
+        int answering = state.servers().size();
+        int needed = Quorum.majority(state.clusterSize());
+        String text;
+        if (facts.suspension().isPresent()) {
+            text = "This node has suspended its nats-server: "
+                    + facts.suspension().get() + ".";
+        } else if (answering < needed) {
+            text = "Only " + answering + " of " + state.clusterSize() + " nodes "
+                    + byNumber(answering, "answers", "answer") + " (" + listed(state.servers())
+                    + "), and a quorum needs "
+                    + needed + ".";
+        } else {
+            List<String> lost = state.buckets().stream()
+                    .filter(bucket -> !bucket.quorum())
+                    .map(bucket -> bucket.bucket().bucketName())
+                    .toList();
+            text = "Too few replicas take part in " + Sentences.buckets(lost) + ".";
+        }
+        return Finding.critical(
+                Kind.QUORUM,
+                text,
+                "Start the other nodes with their data directories, or repair the network between them. The cluster then"
+                        + " recovers by itself.");
+    }
+
+    private static Optional<Finding> absentNodes(ClusterState state) {
+        List<String> absent = state.absent();
+        int count = state.clusterSize() - state.servers().size();
+        if (absent.isEmpty()) { // only the meta leader knows their names
+            return count < 1
+                    ? Optional.empty()
+                    : Optional.of(Finding.warning(
+                            Kind.NODES,
+                            count + " of " + state.clusterSize() + " nodes " + byNumber(count, "does", "do")
+                                    + " not answer.",
+                            byNumber(count, "Start it again.", "Start them again.")));
+        }
+        String advice = byNumber(absent.size(), "Start it again.", "Start them again.");
+        if (state.buckets().stream().allMatch(BucketState::quorum)) { // a removal needs that
+            advice += absent.size() == 1
+                    ? " If it is gone for good: unibus cluster remove " + absent.get(0)
+                    : " For each that is gone for good: unibus cluster remove NAME";
+        }
+        String text = byNumber(absent.size(), "Node %s does not answer.", "Nodes %s do not answer.");
+        return Optional.of(Finding.warning(Kind.NODES, text.formatted(listed(absent)), advice));
+    }
+
+    /** Returns one finding for all buckets that have the same problem. */
+    private static List<Finding> buckets(ClusterState state) {
+        Map<Finding, List<String>> alike = new LinkedHashMap<>();
+        for (BucketState bucket : state.buckets()) {
+            bucket(bucket, state.target())
+                    .ifPresent(finding -> alike.computeIfAbsent(finding, first -> new ArrayList<>())
+                            .add(bucket.bucket().bucketName()));
+        }
+        List<Finding> found = new ArrayList<>();
+        alike.forEach((finding, names) -> found.add(new Finding(
+                finding.kind(),
+                finding.severity(),
+                "In " + Sentences.buckets(names) + ", " + finding.text() + ".",
+                finding.advice())));
+        return found;
+    }
+
+    /** Returns the problem of a bucket, with a clause as its text. */
+    private static Optional<Finding> bucket(BucketState bucket, int target) {
+        if (bucket.leader().isEmpty()) {
+            return replicas(
+                    "no replica leads",
+                    "Wait some seconds for the election. If it lasts, check the network between the nodes.");
+        }
+        if (bucket.identical().equals(Optional.of(false))) {
+            return Optional.of(Finding.critical(
+                    Kind.REPLICAS,
+                    "the replicas differ, so the store of a node is damaged",
+                    "Make a backup. Then start the damaged node with an empty data directory."));
+        }
+        int held = bucket.replicas().size();
+        String count = "only " + held + " of " + Math.max(target, bucket.configured()) + " replicas "
+                + byNumber(held, "exists", "exist");
+        if (bucket.configured() < target) {
+            return replicas(count, "Start more nodes, or lower --replicas.");
+        }
+        if (held < bucket.configured()) {
+            return replicas(count, "To replace the node that was removed, start another node.");
+        }
+        return Sentences.aboutReplicas(bucket.replicas()).flatMap(clause -> replicas(clause, WAIT));
+    }
+
+    private static Optional<Finding> replicas(String clause, String advice) {
+        return Optional.of(Finding.warning(Kind.REPLICAS, clause, advice));
+    }
+
+    private static List<Finding> histories(Histories histories) {
+        List<Finding> found = new ArrayList<>();
+        int lost = histories.withoutQuorum();
+        int weak = histories.count() - histories.whole() - lost;
+        if (lost > 0) {
+            found.add(Finding.critical(
+                    Kind.HISTORIES,
+                    share(lost, histories) + byNumber(lost, " has no quorum, and stores", " have no quorum, and store")
+                            + " no messages.",
+                    "Start the nodes that do not run. If all run, wait some seconds for the election."));
+        }
+        if (weak > 0) {
+            found.add(Finding.warning(
+                    Kind.HISTORIES,
+                    share(weak, histories) + byNumber(weak, " has", " have") + " a replica that is missing or behind.",
+                    WAIT));
+        }
+        return found;
+    }
+
+    private static String share(int count, Histories histories) {
+        if (count == histories.count()) {
+            return byNumber(count, "The only history", "All " + count + " histories");
+        }
+        return count + " of " + histories.count() + " histories";
+    }
+
+    private static Finding conflict(String key, String line) {
+        String text = Sentences.of(line);
+        return switch (key.split(" ", 2)[0]) {
+            case "clock" -> Finding.warning(Kind.CLOCKS, text, "Synchronize the clocks of the hosts, as with NTP.");
+            case "version" -> Finding.warning(Kind.VERSIONS, text, "Finish the upgrade, one node at a time.");
+            case "bus-auth" -> Finding.warning(Kind.MODES, text, "Give all nodes the same --bus-auth.");
+            default -> Finding.warning(Kind.CLUSTER, text, "Stop one of the two, and give it another --name.");
+        };
+    }
+
+    private static Optional<Finding> differentReplicas(List<Heartbeat> nodes) {
+        if (nodes.stream().map(Heartbeat::replicas).distinct().count() < 2) {
+            return Optional.empty();
+        }
+        List<String> wishes = nodes.stream()
+                .map(node -> node.replicas() + " on " + node.name())
+                .toList();
+        return Optional.of(Finding.warning(
+                Kind.MODES,
+                "The nodes ask for different numbers of replicas: " + listed(wishes) + ".",
+                "Give all nodes the same --replicas."));
+    }
+}

@@ -1,0 +1,96 @@
+package io.unibus.node.health;
+
+import io.unibus.node.health.Finding.Kind;
+import io.unibus.protocol.JsonWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The verdict on a node and its cluster, which the status, the console and the commands all show. A node is ready exactly
+ * if it is healthy or degraded, and healthy exactly if it has no problem.
+ *
+ * @param summary the consequence for users, as one sentence
+ * @param problems the worst first
+ */
+public record Health(Verdict verdict, String summary, List<Finding> problems) {
+    /** The verdicts, the best first. */
+    public enum Verdict {
+        HEALTHY,
+        DEGRADED,
+        NO_QUORUM,
+        /** This node cannot serve, for another reason than the quorum. */
+        NOT_READY
+    }
+
+    public Health {
+        problems = problems.stream()
+                .sorted(Comparator.comparing(Finding::severity))
+                .toList();
+    }
+
+    /**
+     * Judges a node.
+     *
+     * @param failedChecks the results of the checks of readiness that failed, by name
+     * @param ofHost the problems of disk, certificate and backups
+     */
+    static Health of(
+            Map<String, String> failedChecks,
+            Optional<ClusterFacts> cluster,
+            Optional<Histories> histories,
+            List<Finding> ofHost) {
+        boolean isReady = failedChecks.isEmpty();
+        boolean hasQuorum =
+                isReady || cluster.filter(ClusterFacts::showsNoQuorum).isEmpty();
+        List<Finding> problems = new ArrayList<>();
+        if (hasQuorum) {
+            failedChecks.forEach((name, result) -> problems.add(failedCheck(name, result)));
+        }
+        cluster.ifPresent(facts -> problems.addAll(ClusterFindings.of(facts, histories, hasQuorum)));
+        problems.addAll(ofHost);
+        if (!hasQuorum) {
+            return new Health(Verdict.NO_QUORUM, "Every decision is denied until more nodes are back.", problems);
+        }
+        if (!isReady) {
+            return new Health(Verdict.NOT_READY, "This node cannot serve now.", problems);
+        }
+        String summary = cluster.filter(facts -> facts.state().clusterSize() > 1)
+                .map(Health::tolerance)
+                .orElse(problems.isEmpty() ? "The node works." : "The node works, but needs attention.");
+        return new Health(problems.isEmpty() ? Verdict.HEALTHY : Verdict.DEGRADED, summary, problems);
+    }
+
+    private static Finding failedCheck(String name, String result) {
+        return name.equals("store")
+                ? Finding.critical(
+                        Kind.STORE,
+                        Sentences.of("the store cannot be written: " + result),
+                        "Check the disk and the log of this node, and in a cluster whether the other nodes run.")
+                : Finding.critical(
+                        Kind.BUS,
+                        Sentences.of("peers cannot connect: " + result),
+                        "The node restarts its nats-server by itself. If that lasts, read the log of this node.");
+    }
+
+    private static String tolerance(ClusterFacts facts) {
+        int more = facts.tolerance();
+        if (more > 0) {
+            return "The cluster works, and survives the loss of " + more
+                    + Sentences.byNumber(more, " more node.", " more nodes.");
+        }
+        return facts.state().tolerance() > 0
+                ? "The cluster works, but a history would not survive the loss of one more node."
+                : "The cluster works, and the loss of one more node stops it.";
+    }
+
+    /** Writes the fields of {@code health} in the status. */
+    public void writeFields(JsonWriter json) {
+        json.field("verdict", verdict.name().toLowerCase(Locale.ROOT).replace('_', '-'));
+        json.field("summary", summary);
+        json.array("problems", problems, Finding::writeFields);
+    }
+}

@@ -1,0 +1,114 @@
+package io.unibus.node.health;
+
+import io.unibus.bootstrap.health.ClusterState;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.RoomId;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The histories of all rooms at one moment. The sums are computed once, since there may be many. */
+public final class Histories {
+    private static final int MOST_SHOWN = 10;
+
+    private final Instant at;
+    private final Map<RoomId, HistoryState> byRoom;
+    private final List<HistoryState> notWhole;
+    private final Map<String, Long> led;
+    private final long messages;
+    private final long bytes;
+    private final long maxBytes;
+    private final int tolerance;
+
+    public Histories(Instant at, Map<RoomId, HistoryState> byRoom) {
+        Collection<HistoryState> all = byRoom.values();
+        this.at = at;
+        this.byRoom = Map.copyOf(byRoom);
+        this.notWhole = all.stream()
+                .filter(history -> !history.isWhole())
+                .sorted(Comparator.comparingInt(HistoryState::tolerance)
+                        .thenComparing(history -> history.room().toString()))
+                .toList();
+        this.led = all.stream()
+                .flatMap(history -> history.leader().stream())
+                .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
+        this.messages = all.stream().mapToLong(HistoryState::messages).sum();
+        this.bytes = all.stream().mapToLong(HistoryState::bytes).sum();
+        this.maxBytes = all.stream().mapToLong(HistoryState::maxBytes).sum();
+        this.tolerance = all.stream().mapToInt(HistoryState::tolerance).min().orElse(Integer.MAX_VALUE);
+    }
+
+    public Instant at() {
+        return at;
+    }
+
+    public Map<RoomId, HistoryState> byRoom() {
+        return byRoom;
+    }
+
+    /** Returns the history of a room; empty if it has none, or got it after this moment. */
+    public Optional<HistoryState> of(RoomId room) {
+        return Optional.ofNullable(byRoom.get(room));
+    }
+
+    public int count() {
+        return byRoom.size();
+    }
+
+    public int whole() {
+        return count() - notWhole.size();
+    }
+
+    public int withoutQuorum() {
+        return (int) notWhole.stream().filter(history -> !history.hasQuorum()).count();
+    }
+
+    public long messages() {
+        return messages;
+    }
+
+    /** Returns the size of one replica of each history. */
+    public long bytes() {
+        return bytes;
+    }
+
+    public long maxBytes() {
+        return maxBytes;
+    }
+
+    /** Returns the number of histories that a node leads. */
+    public long ledBy(String node) {
+        return led.getOrDefault(node, 0L);
+    }
+
+    /** Returns the number of nodes, whichever they are, that can fail with all buckets and histories still writable. */
+    int toleranceIn(ClusterState cluster) {
+        return Math.max(0, Math.min(tolerance, cluster.tolerance()));
+    }
+
+    /** Writes the fields of {@code histories} in the status. */
+    public void writeFields(Optional<ClusterState> cluster, JsonWriter json) {
+        json.field("as_of", at.truncatedTo(ChronoUnit.MILLIS));
+        json.field("count", count());
+        json.field("whole", whole());
+        json.field("without_quorum", withoutQuorum());
+        json.field(
+                "replicating",
+                notWhole.stream()
+                        .filter(history ->
+                                cluster.filter(history::isReplicating).isPresent())
+                        .count());
+        json.field("messages", messages);
+        json.field("bytes", bytes);
+        json.field("max_bytes", maxBytes);
+        json.array("not_whole", notWhole.stream().limit(MOST_SHOWN).toList(), (history, object) -> {
+            object.field("room", history.room().toString());
+            history.writeFields(object);
+        });
+    }
+}

@@ -1,0 +1,169 @@
+package io.unibus.node.health;
+
+import io.nats.client.Message;
+import io.nats.client.support.JsonParser;
+import io.nats.client.support.JsonValue;
+import io.nats.client.support.JsonValueUtils;
+import io.unibus.bootstrap.health.ClusterState;
+import io.unibus.bootstrap.health.ClusterState.ReplicaState;
+import io.unibus.bootstrap.health.PeriodicTask;
+import io.unibus.bootstrap.health.ReplicaSurvey;
+import io.unibus.node.bus.NodeBus;
+import io.unibus.node.cluster.ClusterKeeper;
+import io.unibus.node.config.NodeConfig;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.errors.StoreException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.inject.Inject;
+import javax.inject.Singleton;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gathers the sizes and replicas of all histories in the background: every 5 seconds, less often when there are many, and
+ * sooner when the cluster has changed or a history is not whole. Thread-safe; started once, closed by whoever started it.
+ */
+@Singleton
+public final class HistoryCensus implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(HistoryCensus.class);
+
+    private static final long TICK_MILLIS = 1_000;
+    private static final int TICKS_WHEN_WHOLE = 5;
+    /** Keeps the share of processor time the same for any number of histories. */
+    private static final int HISTORIES_FOR_A_TICK = 100;
+
+    private static final Duration PAGE_LIMIT = Duration.ofSeconds(3);
+
+    private final String ownName;
+    private final NodeBus bus;
+    private final Optional<ClusterKeeper> cluster;
+    private final InstantSource clock;
+    private final PeriodicTask task =
+            new PeriodicTask("history-census", log, "the histories", this::gatherIfDue, () -> TICK_MILLIS);
+    private volatile Optional<Histories> latest = Optional.empty();
+
+    // Only for the task.
+    private int ticksLeft;
+    private List<String> serversSeen = List.of();
+
+    @Inject
+    public HistoryCensus(NodeConfig config, NodeBus bus, Optional<ClusterKeeper> cluster, InstantSource clock) {
+        this.ownName = config.name();
+        this.bus = bus;
+        this.cluster = cluster.filter(keeper -> config.cluster().isPresent());
+        this.clock = clock;
+    }
+
+    public void start() {
+        task.start();
+    }
+
+    /** Returns the last result without waiting; empty before the first. */
+    public Optional<Histories> latest() {
+        return latest;
+    }
+
+    /** Returns the number of nodes, whichever they are, that can fail with all buckets and histories still writable. */
+    public int tolerance(ClusterState state) {
+        return latest.map(histories -> histories.toleranceIn(state)).orElse(state.tolerance());
+    }
+
+    private void gatherIfDue() throws InterruptedException {
+        List<String> servers = cluster.map(keeper -> keeper.state().servers()).orElse(List.of());
+        if (--ticksLeft > 0 && servers.equals(serversSeen)) {
+            return;
+        }
+        serversSeen = servers;
+        Instant now = clock.instant();
+        Optional<Map<RoomId, HistoryState>> found = cluster.isPresent() ? survey(cluster.get(), servers) : listOwn();
+        found.map(byRoom -> new Histories(now, byRoom)).ifPresent(histories -> {
+            latest = Optional.of(histories);
+            ticksLeft = (histories.whole() == histories.count() ? TICKS_WHEN_WHOLE : 1)
+                    + histories.count() / HISTORIES_FOR_A_TICK;
+        });
+    }
+
+    /** Asks the servers of a cluster, which answer without a quorum too. Keeps the histories whose servers are all silent. */
+    private Optional<Map<RoomId, HistoryState>> survey(ClusterKeeper keeper, List<String> servers)
+            throws InterruptedException {
+        if (servers.isEmpty() && latest.isEmpty()) {
+            return Optional.empty();
+        }
+        ReplicaSurvey survey = keeper.survey().histories(servers);
+        Map<RoomId, HistoryState> found = new HashMap<>();
+        for (HistoryState known : latest.map(Histories::byRoom).orElse(Map.of()).values()) {
+            if (survey.servers().size() < keeper.state().clusterSize() || servers.isEmpty()) {
+                if (known.replicas().stream().map(ReplicaState::server).noneMatch(survey.servers()::contains)) {
+                    found.put(known.room(), known.unreachable());
+                }
+            }
+        }
+        int wanted = keeper.replicas();
+        survey.streams()
+                .forEach((stream, group) -> BusSubjects.roomOfHistory(stream)
+                        .ifPresent(room -> found.put(room, HistoryState.of(room, group, wanted))));
+        return Optional.of(found);
+    }
+
+    /** Lists the streams of a server without a cluster, a page at a time; empty if it does not answer. */
+    private Optional<Map<RoomId, HistoryState>> listOwn() throws InterruptedException {
+        Map<RoomId, HistoryState> found = new HashMap<>();
+        try {
+            for (int offset = 0; ; ) {
+                JsonValue page = page(offset);
+                List<JsonValue> streams = JsonValueUtils.readArray(page, "streams");
+                streams.forEach(stream -> own(stream).ifPresent(history -> found.put(history.room(), history)));
+                offset += streams.size();
+                if (streams.isEmpty() || offset >= JsonValueUtils.readInteger(page, "total", 0)) {
+                    return Optional.of(found);
+                }
+            }
+        } catch (IOException | StoreException | IllegalStateException e) { // the check of readiness reports the cause
+            log.debug("the histories cannot be listed", e);
+            return Optional.empty();
+        }
+    }
+
+    private JsonValue page(int offset) throws IOException, InterruptedException {
+        byte[] request = JsonWriter.object(json -> json.field("offset", offset));
+        @Nullable Message answer = bus.historyConnection().request("$JS.API.STREAM.LIST", request, PAGE_LIMIT);
+        if (answer == null) {
+            throw new IOException("nats-server does not answer");
+        }
+        JsonValue page = JsonParser.parse(answer.getData());
+        if (JsonValueUtils.readValue(page, "error") != null) {
+            throw new IOException("nats-server answers " + page.toJson());
+        }
+        return page;
+    }
+
+    private Optional<HistoryState> own(JsonValue stream) {
+        JsonValue config = JsonValueUtils.readObject(stream, "config");
+        JsonValue state = JsonValueUtils.readObject(stream, "state");
+        Optional<Long> last = Optional.of(JsonValueUtils.readLong(state, "last_seq", 0));
+        return BusSubjects.roomOfHistory(JsonValueUtils.readString(config, "name", ""))
+                .map(room -> new HistoryState(
+                        room,
+                        JsonValueUtils.readLong(state, "messages", 0),
+                        JsonValueUtils.readLong(state, "bytes", 0),
+                        JsonValueUtils.readLong(config, "max_bytes", 0),
+                        1,
+                        Optional.of(ownName),
+                        List.of(new ReplicaState(ownName, true, true, false, 0, last))));
+    }
+
+    @Override
+    public void close() {
+        task.close();
+    }
+}
