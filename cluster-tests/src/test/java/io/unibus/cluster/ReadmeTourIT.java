@@ -36,7 +36,7 @@ final class ReadmeTourIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("exhaustive")
     void everyCommandWithoutInvitationStringsWorks() throws IOException {
         Path directory = Files.createDirectory(scenario.directory("reader"));
 

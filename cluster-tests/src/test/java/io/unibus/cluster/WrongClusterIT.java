@@ -30,6 +30,7 @@ final class WrongClusterIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void aNodeOfAnotherClusterNameIsToldSo() {
         Cluster cluster = readyPair();
         cluster.node(3).option("--cluster-name", "elsewhere").start();
@@ -38,6 +39,7 @@ final class WrongClusterIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void twoNodesOfOneNameAreToldSo() {
         Cluster cluster = readyPair();
         cluster.node(3).option("--name", cluster.node(2).name()).start();
@@ -63,6 +65,7 @@ final class WrongClusterIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void aCommandWithAnotherClusterKeyIsToldSo() {
         Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
         Path copy = scenario.directory("copy.unibus");
