@@ -65,6 +65,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/PageLimit"
         - $ref: "#/components/parameters/Cursor"
+        - $ref: "#/components/parameters/Usage"
       responses:
         "200":
           description: All rooms, ordered by room id.
@@ -75,7 +76,7 @@ paths:
             application/json:
               schema:
                 type: array
-                items: { $ref: "#/components/schemas/Room" }
+                items: { $ref: "#/components/schemas/ShownRoom" }
         "400": { $ref: "#/components/responses/MalformedParameter" }
         "401": { $ref: "#/components/responses/CallerUnknown" }
         "403": { $ref: "#/components/responses/AdminOnly" }
@@ -156,12 +157,14 @@ paths:
       tags: [rooms]
       summary: Read a room
       description: For its members.
+      parameters:
+        - $ref: "#/components/parameters/Usage"
       responses:
         "200":
           description: The room.
           content:
             application/json:
-              schema: { $ref: "#/components/schemas/Room" }
+              schema: { $ref: "#/components/schemas/ShownRoom" }
         "400": { $ref: "#/components/responses/MalformedParameter" }
         "401": { $ref: "#/components/responses/CallerUnknown" }
         "403": { $ref: "#/components/responses/CallerRevoked" }
@@ -542,6 +545,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/PageLimit"
         - $ref: "#/components/parameters/Cursor"
+        - $ref: "#/components/parameters/Usage"
       responses:
         "200":
           description: All its rooms, ordered by room id; empty if the endpoint is not a member of any.
@@ -1018,6 +1022,81 @@ paths:
         "500": { $ref: "#/components/responses/Failed" }
         "503": { $ref: "#/components/responses/WriteUnavailable" }
 
+  /peers:
+    get:
+      operationId: searchPeers
+      tags: [operations]
+      summary: Search who is connected to any node
+      description: For this host and admins, like `/status`. Ordered by handle; `q` is looked for in handle, endpoint, node, way and address.
+      security: [{}, { callerByName: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Search"
+        - $ref: "#/components/parameters/Offset"
+        - { name: limit, in: query, description: The most entries., schema: { type: integer, minimum: 1, maximum: 20000, default: 50 } }
+      responses:
+        "200":
+          description: A page, which may be some seconds old.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/PeerPage" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/AdminOnly" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
+  /overview/rooms:
+    get:
+      operationId: searchRooms
+      tags: [operations]
+      summary: Search all rooms
+      description: For this host and admins, like `/status`. Ordered by subject; `q` is looked for in subject and id.
+      security: [{}, { callerByName: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Search"
+        - $ref: "#/components/parameters/Offset"
+        - { name: limit, in: query, description: The most entries., schema: { type: integer, minimum: 1, maximum: 200, default: 50 } }
+      responses:
+        "200":
+          description: A page, which may be some seconds old.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/RoomPage" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/AdminOnly" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
+  /overview/users:
+    get:
+      operationId: searchUsers
+      tags: [operations]
+      summary: Search all users
+      description: For this host and admins, like `/status`. Ordered by handle; `q` is looked for in handle, endpoint, role and status.
+      security: [{}, { callerByName: [] }]
+      parameters:
+        - $ref: "#/components/parameters/Search"
+        - $ref: "#/components/parameters/Offset"
+        - { name: limit, in: query, description: The most entries., schema: { type: integer, minimum: 1, maximum: 200, default: 50 } }
+      responses:
+        "200":
+          description: A page, which may be some seconds old.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/UserPage" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/AdminOnly" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
   /livez:
     get:
       operationId: livez
@@ -1276,6 +1355,21 @@ components:
       in: header
       description: The highest `x-api-level` of the fields that the answer may have.
       schema: { type: integer, minimum: 1, default: 1 }
+    Search:
+      name: q
+      in: query
+      description: A text that the entries contain, in any case.
+      schema: { type: string, maxLength: 200 }
+    Offset:
+      name: offset
+      in: query
+      description: The number of matching entries to skip.
+      schema: { type: integer, minimum: 0, default: 0 }
+    Usage:
+      name: usage
+      in: query
+      description: With any value, rooms with a history have `history_usage`.
+      schema: { type: string }
     PageLimit:
       name: limit
       in: query
@@ -1517,6 +1611,27 @@ components:
         updated_at:
           $ref: "#/components/schemas/Time"
           description: When the room, its members or its key last changed.
+    ShownRoom:
+      type: object
+      description: A `Room`, as it is read.
+      additionalProperties: false
+      required: [room_id, subject, epoch, policy, owner, rekey_required, created_at, updated_at]
+      properties:
+        room_id: { $ref: "#/components/schemas/RoomId" }
+        subject: { $ref: "#/components/schemas/Subject" }
+        epoch: { $ref: "#/components/schemas/Epoch" }
+        policy: { $ref: "#/components/schemas/Policy" }
+        owner:
+          $ref: "#/components/schemas/Endpoint"
+        rekey_required:
+          type: boolean
+        created_at: { $ref: "#/components/schemas/Time" }
+        updated_at:
+          $ref: "#/components/schemas/Time"
+        history_usage:
+          $ref: "#/components/schemas/HistoryUsage"
+          x-api-level: 2
+          description: Only with the parameter `usage`. In lists it is some seconds old, and missing for a new room.
     Member:
       type: object
       additionalProperties: false
@@ -1551,6 +1666,10 @@ components:
           minimum: 0
           x-api-level: 2
           description: With `last_link`, the number of revoked members. In a room of more than 100 members it is 0 for all but owners.
+        history_usage:
+          $ref: "#/components/schemas/HistoryUsage"
+          x-api-level: 2
+          description: Only with the parameter `usage`. It is some seconds old, and missing for a new room.
     RoomKey:
       type: object
       additionalProperties: false
@@ -1575,6 +1694,86 @@ components:
         created_at: { $ref: "#/components/schemas/Time" }
         updated_at: { $ref: "#/components/schemas/Time" }
 
+    PeerPage:
+      type: object
+      additionalProperties: false
+      required: [total, matching, offset, silent_nodes, peers]
+      properties:
+        total: { type: integer, minimum: 0, description: "The number of all entries." }
+        matching: { type: integer, minimum: 0, description: "The number of those that contain `q`." }
+        offset: { type: integer, minimum: 0 }
+        silent_nodes: { type: array, items: { type: string }, description: "Nodes that are down or older than 0.2; their peers are missing." }
+        peers: { type: array, items: { $ref: "#/components/schemas/ConnectedPeer" } }
+    ConnectedPeer:
+      type: object
+      additionalProperties: false
+      required: [node, way, address, since]
+      properties:
+        handle: { $ref: "#/components/schemas/Handle" }
+        endpoint: { $ref: "#/components/schemas/Endpoint" }
+        node: { type: string }
+        way: { type: string, enum: [port, websocket] }
+        address: { type: string }
+        since: { $ref: "#/components/schemas/Time" }
+    UserPage:
+      type: object
+      additionalProperties: false
+      required: [total, matching, offset, users]
+      properties:
+        total: { type: integer, minimum: 0, description: "The number of all entries." }
+        matching: { type: integer, minimum: 0, description: "The number of those that contain `q`." }
+        offset: { type: integer, minimum: 0 }
+        users: { type: array, items: { $ref: "#/components/schemas/User" } }
+    RoomPage:
+      type: object
+      additionalProperties: false
+      required: [total, matching, offset, waiting_for_rekey, rooms]
+      properties:
+        total: { type: integer, minimum: 0, description: "The number of all entries." }
+        matching: { type: integer, minimum: 0, description: "The number of those that contain `q`." }
+        offset: { type: integer, minimum: 0 }
+        waiting_for_rekey: { type: integer, minimum: 0, description: "Among all rooms." }
+        rooms: { type: array, items: { $ref: "#/components/schemas/RoomOverview" } }
+    RoomOverview:
+      type: object
+      additionalProperties: false
+      required: [room_id, subject, encrypted, epoch, rekey_required, created_at, member_count, members]
+      properties:
+        room_id: { $ref: "#/components/schemas/RoomId" }
+        subject: { $ref: "#/components/schemas/Subject" }
+        encrypted: { type: boolean }
+        epoch: { $ref: "#/components/schemas/Epoch" }
+        rekey_required: { type: boolean }
+        created_at: { $ref: "#/components/schemas/Time" }
+        member_count: { type: integer, minimum: 0 }
+        members: { type: array, items: { $ref: "#/components/schemas/NamedMember" }, description: "The first eight, owners first." }
+        history: { $ref: "#/components/schemas/HistoryOverview" }
+    NamedMember:
+      type: object
+      additionalProperties: false
+      required: [endpoint, role]
+      properties:
+        endpoint: { $ref: "#/components/schemas/Endpoint" }
+        handle: { $ref: "#/components/schemas/Handle" }
+        role: { $ref: "#/components/schemas/MemberRole" }
+    HistoryOverview:
+      type: object
+      additionalProperties: false
+      required: [max_age, max_bytes]
+      properties:
+        max_age: { type: string }
+        max_bytes: { type: integer, minimum: 0 }
+        usage: { $ref: "#/components/schemas/HistoryUsage" }
+    HistoryUsage:
+      type: object
+      additionalProperties: false
+      required: [messages, bytes, replicas, current_replicas]
+      properties:
+        messages: { type: integer, minimum: 0 }
+        bytes: { type: integer, minimum: 0, description: "Of one replica." }
+        replicas: { type: integer, minimum: 0, description: "How many it should have." }
+        current_replicas: { type: integer, minimum: 0 }
+        leader: { type: string }
     InvitationId:
       type: string
       pattern: "^[0-9a-f]{64}$"

@@ -48,3 +48,19 @@ tests:
             exp_annotations:
               summary: "The backup of late is overdue"
               description: "`unibus status` shows the age of the last good one, and why the last attempt failed."
+  - name: histories that lack replicas are told once for the cluster, and not for a restart
+    interval: 1m
+    input_series:
+      - series: 'unibus_histories_lacking_replicas{job="unibus", instance="a"}'
+        values: "0 2 2 0 2x15"
+      - series: 'unibus_histories_lacking_replicas{job="unibus", instance="b"}'
+        values: "0 2 2 0 2x15"
+    alert_rule_test:
+      - { eval_time: 12m, alertname: UnibusHistoriesLackReplicas, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: UnibusHistoriesLackReplicas
+        exp_alerts:
+          - exp_labels: { severity: warning, job: unibus }
+            exp_annotations:
+              summary: "2 histories have a replica that is missing or behind"
+              description: "`unibus status` names the node, and `unibus room list --all` the rooms."

@@ -36,6 +36,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} sees {{ $value }} problems in its cluster"
           description: "`unibus status` lists them."
+      - alert: UnibusHistoriesLackReplicas
+        expr: max by (job) (unibus_histories_lacking_replicas) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} histories have a replica that is missing or behind"
+          description: "`unibus status` names the node, and `unibus room list --all` the rooms."
       - alert: UnibusServerRestarts
         expr: increase(unibus_nats_restarts[15m]) > 2
         labels: { severity: warning }

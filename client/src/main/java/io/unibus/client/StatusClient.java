@@ -28,4 +28,13 @@ public final class StatusClient {
     public byte[] status() {
         return http.get("/status");
     }
+
+    /**
+     * Returns the answer of another route for the node's host and admins.
+     *
+     * @param path with its encoded query, such as {@code /peers?q=alice}
+     */
+    public byte[] get(String path) {
+        return http.get(path);
+    }
 }

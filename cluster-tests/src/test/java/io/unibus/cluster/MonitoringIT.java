@@ -3,12 +3,15 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.protocol.JsonObject;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,9 +73,15 @@ final class MonitoringIT {
 
     @Test
     void scrapeShowsALostQuorumAlthoughNobodyAsksForAnything() {
-        Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
+        Cluster cluster = scenario.aCluster()
+                .withNodes(3)
+                .with("--bus-auth", "enforce")
+                .with("--backup-dir", scenario.directory("backups").toString())
+                .start()
+                .awaitReady();
         ClusterNode lonely = cluster.node(1);
         assertThat(metricsOf(lonely)).contains("unibus_ready 1.0").contains("unibus_cluster_quorum{");
+        requireMetricsOfDashboardAndAlerts(lonely);
         cluster.others(lonely).forEach(ClusterNode::killHost);
         Duration took = Await.until(
                 "a scrape that shows it",
@@ -80,6 +89,17 @@ final class MonitoringIT {
                 () -> metricsOf(lonely).contains("unibus_ready 0.0")
                         && metricsOf(lonely).lines().noneMatch(line -> line.matches("unibus_cluster_quorum.* 1\\.0")));
         System.out.println("MonitoringIT: a scrape shows the lost quorum after " + took.toMillis() + " ms");
+    }
+
+    @Test
+    void queriesOfTheDashboardAreValid() throws IOException {
+        Assumptions.assumeTrue(
+                Command.problemOf(List.of("promtool", "--version")).isEmpty(), "promtool is not installed");
+        String rules = OperatorQueries.ofDashboard().stream()
+                .map(query -> "{record: checked, expr: '" + query.replace("$__rate_interval", "1m") + "'}")
+                .collect(Collectors.joining(", ", "groups: [{name: dashboard, rules: [", "]}]"));
+        Path file = Files.writeString(scenario.root().resolve("rules.yaml"), rules);
+        Command.run(List.of("promtool", "check", "rules", "--lint=none", file.toString()));
     }
 
     @Test
@@ -110,6 +130,19 @@ final class MonitoringIT {
                 "promtool", "check", "rules", alerts.resolve("alerts.yaml").toString()));
         Command.run(List.of(
                 "promtool", "test", "rules", alerts.resolve("alerts.test.yaml").toString()));
+    }
+
+    /** Requires that the node has each metric that the documentation queries, with the labels that the query uses. */
+    private static void requireMetricsOfDashboardAndAlerts(ClusterNode node) {
+        Http.get(node.url(), "/users"); // is refused, and counted as that
+        Await.until(
+                "histories to be counted", SCRAPE_LIMIT, () -> metricsOf(node).contains("\nunibus_histories "));
+        String scrape = metricsOf(node);
+        for (String query : OperatorQueries.all()) {
+            assertThat(OperatorQueries.missingIn(scrape, query)).as(query).isEmpty();
+        }
+        assertThat(OperatorQueries.missingIn(scrape, "sum by (room) (unibus_peers) + unibus_pears"))
+                .contains("unibus_peers{room}", "unibus_pears");
     }
 
     private static String metricsOf(ClusterNode node) {

@@ -30,6 +30,8 @@ import io.unibus.node.bus.login.CalloutJwtIssuer;
 import io.unibus.node.bus.login.LoginGate;
 import io.unibus.node.bus.login.LoginPolicy;
 import io.unibus.node.bus.login.OpenLoginPolicy;
+import io.unibus.node.bus.peers.LocalPeers;
+import io.unibus.node.bus.peers.PeerRoster;
 import io.unibus.node.bus.system.AccountTraffic;
 import io.unibus.node.bus.system.ControlConnection;
 import io.unibus.node.bus.system.RelayedConnections;
@@ -109,6 +111,7 @@ public final class NodeBus implements AutoCloseable {
     private final HintPublisher hints = new HintPublisher(this::controlConnection);
     private final RevocationHints revocations = new RevocationHints(hints::publish);
     private final RelayedConnections relayed = new RelayedConnections();
+    private final PeerRoster roster;
     private final NodeTls tls;
     private final ClusterTroubles troubles;
     /** Present for a single node. */
@@ -154,14 +157,14 @@ public final class NodeBus implements AutoCloseable {
                         denials,
                         nanoTime))
                 : Optional.empty();
+        this.roster = new PeerRoster(
+                new LocalPeers(config.name(), servers, this::askableServer, BusAccounts.PEERS, enforced.isPresent()),
+                this::controlConnection);
         this.gate = new LoginGate(loginPolicy());
         this.fence = config.store() == StoreKind.KV
                 ? Optional.empty()
-                : Optional.of(new MigrationFence(
-                        config.dataDir().resolve("unibus.db"),
-                        gate,
-                        servers,
-                        () -> serverId().filter(id -> isLoggedInToSystem())));
+                : Optional.of(
+                        new MigrationFence(config.dataDir().resolve("unibus.db"), gate, servers, this::askableServer));
         this.troubles = new ClusterTroubles(nanoTime);
         this.fullStore = config.store() == StoreKind.KV
                 ? Optional.empty()
@@ -260,9 +263,15 @@ public final class NodeBus implements AutoCloseable {
                     .logListener(this::childSaid)
                     .build();
             AuthCalloutResponder responder = new AuthCalloutResponder(
-                    new CalloutJwtIssuer(issuer, clock), BusAccounts.PEERS, AuthRequest.PEER, gate, relayed);
+                    new CalloutJwtIssuer(issuer, clock),
+                    BusAccounts.PEERS,
+                    AuthRequest.PEER,
+                    gate,
+                    relayed,
+                    roster.local()::admitted);
             Consumer<Connection> services = connection -> {
                 responder.serve(connection);
+                roster.serve(connection);
                 fence.ifPresent(migration -> migration.serve(connection));
             };
             Running begun = new Running(
@@ -533,6 +542,10 @@ public final class NodeBus implements AutoCloseable {
         return Optional.ofNullable(running).flatMap(now -> now.server().webSocketAddress());
     }
 
+    public PeerRoster roster() {
+        return roster;
+    }
+
     public RelayedConnections relayed() {
         return relayed;
     }
@@ -659,12 +672,15 @@ public final class NodeBus implements AutoCloseable {
     }
 
     private <T> Optional<T> askChild(Function<String, CompletableFuture<T>> request) {
-        return serverId()
-                .filter(id -> isLoggedInToSystem())
+        return askableServer()
                 .flatMap(id -> request.apply(id)
                         .thenApply(Optional::of)
                         .exceptionally(failure -> Optional.empty())
                         .join());
+    }
+
+    private Optional<String> askableServer() {
+        return serverId().filter(id -> isLoggedInToSystem());
     }
 
     /** Logs in to the system account if the start did not, because only statistics need it. */
@@ -716,6 +732,7 @@ public final class NodeBus implements AutoCloseable {
             enforced.ifPresent(EnforcedAccess::close);
             revocations.close();
             hints.close();
+            roster.local().close();
             fence.ifPresent(MigrationFence::close);
             fullStore.ifPresent(FullStoreRecovery::close);
             if (now != null) {

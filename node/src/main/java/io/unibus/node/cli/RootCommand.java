@@ -27,6 +27,7 @@ import io.unibus.node.cli.operator.ClusterKeyCommand;
 import io.unibus.node.cli.operator.FlagsCommand;
 import io.unibus.node.cli.operator.InitCommand;
 import io.unibus.node.cli.operator.MigrateCommand;
+import io.unibus.node.cli.operator.PeersCommand;
 import io.unibus.node.cli.operator.SnapshotCommand;
 import io.unibus.node.cli.operator.StatusCommand;
 import io.unibus.node.cli.operator.UserCommand;
@@ -94,6 +95,7 @@ final class RootCommand extends BaseCommand {
             MigrateCommand.class,
             RequestCommand.class,
             StatusCommand.class,
+            PeersCommand.class,
             ClusterCommand.class,
             InitCommand.class,
             ClusterKeyCommand.class,

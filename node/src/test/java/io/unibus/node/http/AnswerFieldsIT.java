@@ -78,6 +78,9 @@ final class AnswerFieldsIT {
     /** A server without a bus, which is never ready. */
     private static HttpServer unready;
 
+    /** Stays connected, to be listed as a peer. */
+    private static UnibusClient client;
+
     private static HttpClient http;
     private static RoomId withHistory;
 
@@ -111,18 +114,17 @@ final class AnswerFieldsIT {
                 .sslContext(TrustedCa.contextOf(ca))
                 .build();
         run("user add " + ADMIN + " --handle admin --admin --data-dir " + directory.resolve("a"));
-        try (UnibusClient client = UnibusClient.builder(replicated.http())
+        client = UnibusClient.builder(replicated.http())
                 .identity(identityOf(ADMIN))
                 .stateless()
-                .connect()) {
-            withHistory = client.createRoom(Optional.empty(), POLICY).id();
-            client.room(withHistory).publish("hello").join();
-        }
+                .connect();
+        withHistory = client.createRoom(Optional.empty(), POLICY).id();
+        client.room(withHistory).publish("hello").join();
     }
 
     @AfterAll
     static void stop() throws Exception {
-        for (AutoCloseable started : new AutoCloseable[] {unready, enforcing, replicated}) {
+        for (AutoCloseable started : new AutoCloseable[] {client, unready, enforcing, replicated}) {
             if (started != null) {
                 started.close();
             }
@@ -269,6 +271,11 @@ final class AnswerFieldsIT {
                 call(200, "GET " + path, "");
             }
             call(200, "GET /console/page/{file}", "", "main.js");
+            for (String path : List.of("/peers", "/overview/rooms", "/overview/users", "/rooms?usage")) {
+                call(200, "GET " + path, "");
+            }
+            call(200, "GET /rooms/{room}?usage", "", withHistory);
+            call(200, "GET /members/{endpoint}/rooms?usage", "", ADMIN);
             call(426, "GET /bus", "");
             call(200, "GET /console/activity", "");
             call(200, "GET /console/audit?limit=5", "");

@@ -26,9 +26,14 @@ import io.unibus.node.http.bus.SpliceBudget;
 import io.unibus.node.http.routes.ApiRoutes;
 import io.unibus.node.http.routes.HttpMetrics;
 import io.unibus.node.http.routes.OperatorRoutes;
+import io.unibus.node.http.routes.OverviewRoutes;
 import io.unibus.node.http.routes.ReadinessCheck;
 import io.unibus.node.http.routes.RecentRoutes;
 import io.unibus.node.http.transport.HttpLimits;
+import io.unibus.node.overview.PeerOverview;
+import io.unibus.node.overview.StoreIndex;
+import io.unibus.node.overview.StoreOverview;
+import io.unibus.node.overview.UsageReader;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.Store;
 import java.nio.file.Files;
@@ -110,7 +115,10 @@ public final class ServerParts {
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
         HistoryCensus census = new HistoryCensus(config, bus, Optional.empty(), clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
-        this.metrics = new HttpMetrics(info, bus, Optional.empty(), denials, readiness, store, Optional.empty());
+        this.metrics =
+                new HttpMetrics(info, bus, Optional.empty(), denials, readiness, census, store, Optional.empty());
+        StoreIndex index = new StoreIndex(store, System::nanoTime);
+        UsageReader usage = new UsageReader(census, bus);
         this.routes = new ApiRoutes(
                 control,
                 new InvitationControl(control, store, clock),
@@ -122,6 +130,10 @@ public final class ServerParts {
                         store,
                         System::nanoTime),
                 new NodeDirectory(config, () -> "nats://127.0.0.1:4222", Optional::empty, Optional.empty()),
+                new OverviewRoutes(
+                        new PeerOverview(bus, Optional.empty(), index, System::nanoTime),
+                        new StoreOverview(store, index, usage),
+                        usage),
                 new OperatorRoutes(
                         config,
                         info,

@@ -7,6 +7,7 @@ import io.nats.client.support.JsonValue;
 import io.unibus.node.bus.system.RelayedConnections;
 import io.unibus.protocol.MalformedException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,14 +28,22 @@ public final class AuthCalloutResponder {
     private final String user;
     private final LoginPolicy policy;
     private final RelayedConnections relayed;
+    private final Consumer<AuthRequest> admitted;
 
     /**
      * @param account the account that admitted clients belong to
      * @param user the name of a configured user of that account; without one, a reload of the configuration would close
      *     the connections
+     * @param admitted receives each login that is allowed, before the server does; must not block
      */
     public AuthCalloutResponder(
-            CalloutJwtIssuer issuer, String account, String user, LoginPolicy policy, RelayedConnections relayed) {
+            CalloutJwtIssuer issuer,
+            String account,
+            String user,
+            LoginPolicy policy,
+            RelayedConnections relayed,
+            Consumer<AuthRequest> admitted) {
+        this.admitted = admitted;
         this.issuer = issuer;
         this.account = account;
         this.user = user;
@@ -77,6 +86,7 @@ public final class AuthCalloutResponder {
 
         @Override
         public void allow(BusPermissions permissions) {
+            admitted.accept(request);
             String jwt = issuer.issue(request.userKey(), user, account, permissions.toJson());
             publish("\"jwt\":\"" + jwt + '"');
         }

@@ -88,6 +88,11 @@ public record AuthRequest(
         return Optional.ofNullable(value).filter(text -> !text.isEmpty());
     }
 
+    /** Returns a copy that is small enough to be kept: who has logged in from where, with the proof. */
+    public AuthRequest withoutOptions() {
+        return new AuthRequest(connection, "", "", host, Optional.empty(), nkey, signature, nonce, Optional.empty());
+    }
+
     /** Returns whether the server may be asking again about a connection that was admitted before. */
     boolean mayBeReauthentication() {
         return nkey.isEmpty() && user.filter(PEER::equals).isPresent();

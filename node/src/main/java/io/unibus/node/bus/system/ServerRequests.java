@@ -8,6 +8,7 @@ import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +89,25 @@ public final class ServerRequests {
     public Map<Long, Long> subscriptionCounts(String serverId, String account)
             throws ExecutionException, InterruptedException {
         Map<Long, Long> counts = new HashMap<>();
+        forEachConnection(
+                serverId,
+                account,
+                connection -> counts.put(
+                        JsonValueUtils.readLong(connection, "cid", 0),
+                        JsonValueUtils.readLong(connection, "subscriptions", 0)));
+        return counts;
+    }
+
+    /** Returns the open connections of an account's users to a server, as exactly as {@link #subscriptionCounts}. */
+    public List<OpenConnection> openConnections(String serverId, String account)
+            throws ExecutionException, InterruptedException {
+        List<OpenConnection> open = new ArrayList<>();
+        forEachConnection(serverId, account, connection -> open.add(OpenConnection.of(serverId, connection)));
+        return open;
+    }
+
+    private void forEachConnection(String serverId, String account, Consumer<JsonValue> action)
+            throws ExecutionException, InterruptedException {
         int offset = 0;
         long total;
         do {
@@ -95,14 +116,10 @@ public final class ServerRequests {
             JsonValue answer = request(serverId, "CONNZ", payload, LIMIT).get();
             requireNoError(answer);
             JsonValue data = JsonValueUtils.readObject(answer, "data");
-            JsonValueUtils.readArray(data, "connections")
-                    .forEach(connection -> counts.put(
-                            JsonValueUtils.readLong(connection, "cid", 0),
-                            JsonValueUtils.readLong(connection, "subscriptions", 0)));
+            JsonValueUtils.readArray(data, "connections").forEach(action);
             total = JsonValueUtils.readLong(data, "total", 0);
             offset += PAGE;
         } while (offset < total);
-        return counts;
     }
 
     /**

@@ -7,6 +7,7 @@ import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.cli.terminal.TextTable;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -114,7 +116,7 @@ public final class RoomCommand extends BaseCommand {
 
     @Command(
             name = "list",
-            description = "List your rooms.",
+            description = "List your rooms, with size, limit, messages and current replicas of their histories.",
             footer = {"", "Example:", "  unibus room list"})
     static final class ListMine extends RoomSubcommand {
         @Option(names = "--all", description = "List all rooms; for admins.")
@@ -123,18 +125,30 @@ public final class RoomCommand extends BaseCommand {
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
             if (all) {
-                printAll(client.rooms());
+                List<Room> rooms = client.rooms();
+                printAll(
+                        rooms, RoomUsage.ofList(client, "/rooms", rooms.stream().map(Room::policy)));
                 return;
             }
             List<MemberRoom> rooms = client.roomsOf(identity.endpoint());
-            json.print(out(), rooms, MemberRoom::writeFields, () -> {
-                TextTable table = new TextTable("ROOM", "SUBJECT", "EPOCH", "ENCRYPTED", "ROLE");
-                rooms.forEach(room -> table.row(
+            RoomUsage usage = RoomUsage.ofList(
+                    client,
+                    "/members/" + identity.endpoint() + "/rooms",
+                    rooms.stream().map(MemberRoom::policy));
+            BiConsumer<MemberRoom, JsonWriter> fields = (room, object) -> {
+                room.writeFields(object);
+                usage.writeFields(room.roomId(), object);
+            };
+            json.print(out(), rooms, fields, () -> {
+                TextTable table = new TextTable(usage.headings("ROOM", "SUBJECT", "EPOCH", "ENCRYPTED", "ROLE"));
+                rooms.forEach(room -> table.row(usage.cells(
+                        room.roomId(),
+                        room.policy(),
                         width.id(room.roomId()),
                         room.subject(),
                         room.epoch(),
                         yesNo(room.policy().encrypted()),
-                        room.role()));
+                        room.role())));
                 width.print(table, out());
             });
         }
@@ -142,12 +156,13 @@ public final class RoomCommand extends BaseCommand {
 
     @Command(
             name = "show",
-            description = "Show a room.",
+            description = "Show a room, with size, limit, messages and current replicas of its history.",
             footer = {"", "Example:", "  unibus room show team.chat"})
     static final class Show extends OneRoomCommand {
         @Override
         void run(Identity identity, ControlPlaneClient client, RoomId room) {
-            print(client.room(room));
+            Room shown = client.room(room);
+            print(shown, RoomUsage.ofRoom(client, room, shown.policy()));
         }
     }
 

@@ -6,6 +6,7 @@ import io.unibus.node.cli.options.Peer;
 import io.unibus.node.cli.options.PeerCommand;
 import io.unibus.node.cli.terminal.TableWidth;
 import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
@@ -42,23 +43,41 @@ abstract class RoomSubcommand extends PeerCommand {
     }
 
     final void print(Room room) {
-        json.print(out(), room::writeFields, () -> width.printOne(table(List.of(room), Object::toString), out()));
+        print(room, RoomUsage.NONE);
     }
 
-    final void printAll(List<Room> rooms) {
-        json.print(out(), rooms, Room::writeFields, () -> width.print(table(rooms, width::id), out()));
+    final void print(Room room, RoomUsage usage) {
+        json.print(
+                out(),
+                fields -> write(room, usage, fields),
+                () -> width.printOne(table(List.of(room), usage, Object::toString), out()));
+    }
+
+    final void printAll(List<Room> rooms, RoomUsage usage) {
+        json.print(
+                out(),
+                rooms,
+                (room, fields) -> write(room, usage, fields),
+                () -> width.print(table(rooms, usage, width::id), out()));
+    }
+
+    private static void write(Room room, RoomUsage usage, JsonWriter json) {
+        room.writeFields(json);
+        usage.writeFields(room.roomId(), json);
     }
 
     /** @param id formats endpoints and ids of rooms */
-    private static TextTable table(List<Room> rooms, Function<Object, String> id) {
-        TextTable table = new TextTable("ROOM", "SUBJECT", "EPOCH", "ENCRYPTED", "REKEY", "OWNER");
-        rooms.forEach(room -> table.row(
+    private static TextTable table(List<Room> rooms, RoomUsage usage, Function<Object, String> id) {
+        TextTable table = new TextTable(usage.headings("ROOM", "SUBJECT", "EPOCH", "ENCRYPTED", "REKEY", "OWNER"));
+        rooms.forEach(room -> table.row(usage.cells(
+                room.roomId(),
+                room.policy(),
                 id.apply(room.roomId()),
                 room.subject(),
                 room.epoch(),
                 yesNo(room.policy().encrypted()),
                 room.rekeyRequired() ? "due" : "no",
-                id.apply(room.owner())));
+                id.apply(room.owner()))));
         return table;
     }
 

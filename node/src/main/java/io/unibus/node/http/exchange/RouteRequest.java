@@ -72,6 +72,11 @@ public final class RouteRequest {
         return (int) number("limit", most, 1, most, "limit is a number of entries, 1 to " + most);
     }
 
+    /** Returns the parameter {@code offset}, the number of entries to skip; 0 if it is missing. */
+    public int offset() {
+        return (int) number("offset", 0, 0, Integer.MAX_VALUE, "offset is a number of entries to skip, 0 or more");
+    }
+
     private long number(String name, long otherwise, long least, long most, String form) {
         Optional<String> text = query(name);
         try {

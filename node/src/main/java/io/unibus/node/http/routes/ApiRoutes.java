@@ -71,6 +71,7 @@ public final class ApiRoutes {
     private final ListAnswers lists = new ListAnswers();
     private final CallerAuthenticator callers;
     private final RecentRoutes recent;
+    private final OverviewRoutes overview;
     private final NodeDirectory nodes;
     private final OperatorRoutes operations;
 
@@ -82,8 +83,10 @@ public final class ApiRoutes {
             CallerAuthenticator callers,
             RecentRoutes recent,
             NodeDirectory nodes,
+            OverviewRoutes overview,
             OperatorRoutes operations) {
         this.nodes = nodes;
+        this.overview = overview;
         this.control = control;
         this.recent = recent;
         this.invitations = invitations;
@@ -105,7 +108,8 @@ public final class ApiRoutes {
                 user("GET", "/rooms", this::rooms),
                 record(
                         "/rooms/{room}",
-                        (caller, request) -> answerWith(200, control.room(caller, request.room()), Room::writeFields)),
+                        (caller, request) ->
+                                answer(control.room(caller, request.room()), room -> overview.room(request, room))),
                 user(
                         "DELETE",
                         "/rooms/{room}",
@@ -203,6 +207,9 @@ public final class ApiRoutes {
                 new Route("GET", "/openapi.yaml", Route.Access.ANYONE, operations::openApi),
                 loopbackOrAdmin("/console/activity", recent::activity),
                 loopbackOrAdmin("/console/audit", recent::audit),
+                loopbackOrAdmin("/peers", overview::peers),
+                loopbackOrAdmin("/overview/rooms", overview::rooms),
+                loopbackOrAdmin("/overview/users", overview::users),
                 loopbackOrAdmin("/status", request -> operations.status(nodes.nodes())),
                 new Route("GET", "/metrics", Route.Access.LOOPBACK_OR_ADMIN, request -> {
                     if (!operations.showsMetricsToken(request)) {
@@ -218,10 +225,10 @@ public final class ApiRoutes {
         return list(
                 request,
                 new ListSource<RoomId, Room>(
-                        "/rooms",
+                        OverviewRoutes.keepingUsage(request, "/rooms"),
                         RoomId::new,
                         Room::roomId,
-                        Room::writeFields,
+                        overview.withUsage(request, Room::roomId, Room::writeFields),
                         ListAnswers.MOST_ENTRIES,
                         page -> control.rooms(caller, page)));
     }
@@ -245,10 +252,10 @@ public final class ApiRoutes {
         return list(
                 request,
                 new ListSource<RoomId, MemberRoom>(
-                        "/members/" + member + "/rooms",
+                        OverviewRoutes.keepingUsage(request, "/members/" + member + "/rooms"),
                         RoomId::new,
                         MemberRoom::roomId,
-                        MemberRoom::writeFields,
+                        overview.withUsage(request, MemberRoom::roomId, MemberRoom::writeFields),
                         ListAnswers.MOST_ENTRIES,
                         page -> control.roomsOf(caller, member, page)));
     }

@@ -17,7 +17,9 @@ import io.unibus.node.bus.system.ServerStatistics;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.DenialReason;
+import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.NodeInfo;
+import io.unibus.node.overview.UsageMetrics;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
@@ -57,6 +59,7 @@ public final class HttpMetrics {
             Optional<ClusterKeeper> cluster,
             DenialCounter denials,
             ReadinessCheck readiness,
+            HistoryCensus census,
             Store store,
             Optional<BackupKeeper> backups) {
         this.bus = bus;
@@ -107,6 +110,7 @@ public final class HttpMetrics {
                 "Connections to this node's bus through /bus, logged in or not.",
                 () -> bus.relayed().count());
         watchServer();
+        UsageMetrics.register(registry, bus.roster().local(), census);
         GaugeWithCallback.builder()
                 .name("unibus_records")
                 .help("Number of users and rooms in the store; missing while it does not answer.")

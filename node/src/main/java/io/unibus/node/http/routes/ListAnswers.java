@@ -150,7 +150,8 @@ final class ListAnswers {
         String cursor = Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(lastKey.toString().getBytes(StandardCharsets.UTF_8));
-        return answer.withHeader("Link", "<" + path + "?limit=" + limit + "&cursor=" + cursor + ">; rel=\"next\"")
+        String beforeLimit = path + (path.contains("?") ? "&" : "?");
+        return answer.withHeader("Link", "<" + beforeLimit + "limit=" + limit + "&cursor=" + cursor + ">; rel=\"next\"")
                 .withHeader("Unibus-Next-Cursor", cursor);
     }
 }

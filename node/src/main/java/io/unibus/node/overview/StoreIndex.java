@@ -1,0 +1,94 @@
+package io.unibus.node.overview;
+
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Handle;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.User;
+import io.unibus.store.ChangePosition;
+import io.unibus.store.PageRequest;
+import io.unibus.store.Store;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import javax.inject.Inject;
+import javax.inject.Singleton;
+
+/**
+ * Keeps all rooms and users sorted and ready for search, from the first time that somebody asks. They are read again
+ * only after changes. Thread-safe; fails like the store.
+ */
+@Singleton
+public final class StoreIndex {
+    private static final Duration MOST_AGE = Duration.ofMinutes(1);
+    private static final int BATCH = 1_000;
+
+    private final Store store;
+    private final CachedReading<Rooms> rooms;
+    private final CachedReading<Users> users;
+    private boolean follows;
+
+    /** @param bySubject all rooms, ordered by subject */
+    record Rooms(List<Search.Entry<RoomId>> bySubject, long waitingForRekey) {}
+
+    /** @param byHandle all users, ordered by handle */
+    record Users(List<Search.Entry<User>> byHandle, Map<Endpoint, Handle> handles) {}
+
+    @Inject
+    public StoreIndex(Store store, LongSupplier nanoTime) {
+        this.store = store;
+        this.rooms = new CachedReading<>(this::readRooms, MOST_AGE, nanoTime);
+        this.users = new CachedReading<>(this::readUsers, MOST_AGE, nanoTime);
+    }
+
+    Rooms rooms() {
+        follow();
+        return rooms.get();
+    }
+
+    Users users() {
+        follow();
+        return users.get();
+    }
+
+    private synchronized void follow() {
+        if (!follows) {
+            store.addChangeListener(
+                    change -> (change.room().isPresent() ? rooms : users).changed(), ChangePosition.NONE);
+            follows = true;
+        }
+    }
+
+    private Rooms readRooms() {
+        List<Room> all = new ArrayList<>();
+        List<Room> batch = store.rooms(PageRequest.first(BATCH));
+        all.addAll(batch);
+        while (batch.size() == BATCH) {
+            batch = store.rooms(
+                    new PageRequest<>(Optional.of(batch.get(BATCH - 1).roomId()), BATCH));
+            all.addAll(batch);
+        }
+        all.sort(Comparator.comparing(room -> room.subject().value(), String.CASE_INSENSITIVE_ORDER));
+        return new Rooms(
+                all.stream()
+                        .map(room -> Search.Entry.of(room.roomId(), room.subject(), room.roomId()))
+                        .toList(),
+                all.stream().filter(Room::rekeyRequired).count());
+    }
+
+    private Users readUsers() {
+        List<User> all = store.users();
+        return new Users(
+                all.stream()
+                        .sorted(Comparator.comparing(user -> user.handle().value(), String.CASE_INSENSITIVE_ORDER))
+                        .map(user -> Search.Entry.of(
+                                user, user.handle().value(), user.endpoint().nkey(), user.role(), user.status()))
+                        .toList(),
+                all.stream().collect(Collectors.toMap(User::endpoint, User::handle)));
+    }
+}

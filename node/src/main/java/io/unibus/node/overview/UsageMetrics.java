@@ -1,0 +1,54 @@
+package io.unibus.node.overview;
+
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.unibus.node.bus.peers.ConnectedPeer;
+import io.unibus.node.bus.peers.LocalPeers;
+import io.unibus.node.health.Histories;
+import io.unibus.node.health.HistoryCensus;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** Defines the metrics of peers and histories. None has a label for a peer or a room, of which there may be millions. */
+public final class UsageMetrics {
+    private final PrometheusRegistry registry;
+    private final HistoryCensus census;
+
+    private UsageMetrics(PrometheusRegistry registry, HistoryCensus census) {
+        this.registry = registry;
+        this.census = census;
+    }
+
+    public static void register(PrometheusRegistry registry, LocalPeers peers, HistoryCensus census) {
+        GaugeWithCallback.builder()
+                .name("unibus_peers")
+                .help("Peers that are logged in to this node, by way; missing while its nats-server does not answer.")
+                .labelNames("way")
+                .callback(gauge -> peers.countByWay().ifPresent(counts -> {
+                    for (String way : List.of(ConnectedPeer.PORT, ConnectedPeer.WEBSOCKET)) {
+                        gauge.call(counts.getOrDefault(way, 0L).doubleValue(), way);
+                    }
+                }))
+                .register(registry);
+        new UsageMetrics(registry, census).registerHistories();
+    }
+
+    private void registerHistories() {
+        gauge("unibus_histories", "Histories in the cluster.", all -> (double) all.count());
+        gauge("unibus_histories_lacking_replicas", "Histories with a replica that is missing or behind.", all ->
+                (double) (all.count() - all.whole()));
+        gauge("unibus_histories_without_quorum", "Histories that can store nothing now.", all ->
+                (double) all.withoutQuorum());
+        gauge("unibus_history_messages", "Messages in all histories.", all -> (double) all.messages());
+        gauge("unibus_history_bytes", "Size of one replica of all histories.", all -> (double) all.bytes());
+        gauge("unibus_history_limit_bytes", "Sum of the limits of all histories.", all -> (double) all.maxBytes());
+    }
+
+    private void gauge(String name, String help, ToDoubleFunction<Histories> value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .callback(gauge -> census.latest().ifPresent(all -> gauge.call(value.applyAsDouble(all))))
+                .register(registry);
+    }
+}

@@ -1,0 +1,56 @@
+package io.unibus.node.overview;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+final class CachedReadingTest {
+    private static final long COST = 10;
+    private static final long MOST_AGE = 10_000;
+
+    private long now;
+    private int readings;
+    private boolean fails;
+    private final CachedReading<Integer> cached =
+            new CachedReading<>(this::read, Duration.ofNanos(MOST_AGE), () -> now);
+
+    private Integer read() {
+        if (fails) {
+            throw new IllegalStateException();
+        }
+        now += COST;
+        return ++readings;
+    }
+
+    @Test
+    void unchangedSourceIsReadAgainOnlyAtTheMostAge() {
+        cached.get();
+        now += MOST_AGE - 1;
+        assertThat(cached.get()).isEqualTo(1);
+        now++;
+        assertThat(cached.get()).isEqualTo(2);
+    }
+
+    @Test
+    void changeIsReadAfterTwentyTimesTheCostOfReading() {
+        cached.get();
+        cached.changed();
+        now += 20 * COST - 1;
+        assertThat(cached.get()).isEqualTo(1);
+        now++;
+        assertThat(cached.get()).isEqualTo(2);
+    }
+
+    @Test
+    void changeIsNotForgottenWhenReadingFails() {
+        cached.get();
+        cached.changed();
+        now += 20 * COST;
+        fails = true;
+        assertThatIllegalStateException().isThrownBy(cached::get);
+        fails = false;
+        assertThat(cached.get()).isEqualTo(2);
+    }
+}
