@@ -21,6 +21,8 @@ import io.unibus.node.cli.gateway.GatewayCommand;
 import io.unibus.node.cli.invite.InviteCommand;
 import io.unibus.node.cli.invite.JoinCommand;
 import io.unibus.node.cli.mcp.McpCommand;
+import io.unibus.node.cli.monitor.CheckCommand;
+import io.unibus.node.cli.monitor.ConsoleCommand;
 import io.unibus.node.cli.operator.CaCommand;
 import io.unibus.node.cli.operator.ClusterCommand;
 import io.unibus.node.cli.operator.ClusterKeyCommand;
@@ -96,6 +98,8 @@ final class RootCommand extends BaseCommand {
             RequestCommand.class,
             StatusCommand.class,
             PeersCommand.class,
+            CheckCommand.class,
+            ConsoleCommand.class,
             ClusterCommand.class,
             InitCommand.class,
             ClusterKeyCommand.class,
@@ -150,6 +154,9 @@ final class RootCommand extends BaseCommand {
 
     private static int reportUsage(CommandLine.ParameterException e, String[] args) {
         CommandLine command = e.getCommandLine();
+        if (command.getCommand() instanceof CheckCommand check) {
+            return check.reportUsage(TokenText.redact(usageMessage(e)));
+        }
         command.getErr().println("unibus: " + TokenText.redact(usageMessage(e)));
         CommandSpec spec = command.getCommandSpec();
         command.getErr().println("Try `" + spec.qualifiedName() + " --help`.");

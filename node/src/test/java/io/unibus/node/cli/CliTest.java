@@ -81,9 +81,10 @@ class CliTest {
     void everyCommandRefusesAnUnknownOption(CommandLine command) {
         String[] words = (command.getCommandSpec().qualifiedName() + " --no-such-option").split(" ", -1);
         Result result = run(Arrays.copyOfRange(words, 1, words.length));
-        assertThat(result.exitCode()).isEqualTo(2);
-        assertThat(result.out()).isEmpty();
-        assertThat(result.err()).contains("--help").doesNotContain("Exception");
+        boolean isPlugin = command.getCommandSpec().qualifiedName().equals("unibus check"); // where 2 means critical
+        assertThat(result.exitCode()).isEqualTo(isPlugin ? 3 : 2);
+        assertThat(isPlugin ? result.err() : result.out()).isEmpty();
+        assertThat(isPlugin ? result.out() : result.err()).contains("--help").doesNotContain("Exception");
     }
 
     @ParameterizedTest

@@ -1,5 +1,7 @@
 // Asks the node again and again, while the page is seen.
 
+import { credentials } from './link.js';
+
 const LIMIT_SECONDS = 12;
 
 /** @typedef {{status: number, detail: string}} Failure the status is 0 if nothing answered */
@@ -13,7 +15,7 @@ const LIMIT_SECONDS = 12;
 async function get(path, cancelled) {
   try {
     const signal = AbortSignal.any([cancelled, AbortSignal.timeout(LIMIT_SECONDS * 1000)]);
-    const response = await fetch(path, { signal, headers: { 'Unibus-Api-Level': '2' } });
+    const response = await fetch(path, { signal, headers: { 'Unibus-Api-Level': '2', ...(await credentials()) } });
     if (response.ok) {
       return { answer: await response.json() };
     }

@@ -1,0 +1,90 @@
+package io.unibus.node.cli.monitor;
+
+import io.unibus.client.ProblemException;
+import io.unibus.gateway.loopback.LoopbackAddress;
+import io.unibus.gateway.loopback.LoopbackServer;
+import io.unibus.gateway.loopback.OneTimeLink;
+import io.unibus.node.cli.gateway.DesktopBrowser;
+import io.unibus.node.cli.gateway.LoopbackListener;
+import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.options.Peer;
+import io.unibus.node.cli.options.PeerOptions;
+import io.unibus.node.host.ExitCode;
+import io.unibus.node.host.FatalException;
+import java.io.PrintWriter;
+import java.util.concurrent.CountDownLatch;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code unibus console}: serves the console to the browser of an admin who is not on a node's host. */
+@Command(
+        name = "console",
+        description = {
+            "Watch a node and its cluster in a browser, as an admin on any machine.",
+            "",
+            "Prints a link that works once, and serves the page until Ctrl-C. It only reads, and asks another node when"
+                    + " one is lost. On a node's host, open the node's own URL instead: that works without a quorum too."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus console",
+            "  unibus console --url https://10.0.0.2:8420 --ca ca.pem --identity admin.seed"
+        })
+public final class ConsoleCommand extends BaseCommand {
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            description = "Serve on this loopback address. Default: a free port of 127.0.0.1.")
+    private String http = "127.0.0.1:0";
+
+    @Option(names = "--no-browser", description = "Only print the link.")
+    private boolean noBrowser;
+
+    @Mixin
+    private final PeerOptions options = new PeerOptions();
+
+    @Override
+    public void run() {
+        LoopbackAddress address = LoopbackListener.address(http);
+        OneTimeLink link = new OneTimeLink("unibus console");
+        ConsoleProxy proxy = new ConsoleProxy(connect(options.resolve()), link);
+        // The proxy asks for the link's key itself, since the page's files need none.
+        try (LoopbackServer server =
+                LoopbackListener.start(address, LoopbackServer.Limits.ofBody(0), exchange -> {}, proxy)) {
+            announce(link.to(server.url()));
+            new CountDownLatch(1).await(); // until a signal ends the process
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static AdminReader connect(Peer admin) {
+        AdminReader nodes = new AdminReader(admin);
+        try {
+            nodes.get("/users?limit=1"); // for admins only, whereas anybody on a node's host gets the status
+        } catch (ProblemException e) {
+            if (!e.hasCode("admin-only")) {
+                throw e;
+            }
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "the console is for admins, and " + admin.identity().endpoint()
+                            + " is none: name an admin with --profile or --identity",
+                    e);
+        }
+        nodes.get(AdminReader.STATUS); // learns the other nodes
+        return nodes;
+    }
+
+    private void announce(String link) {
+        out().println(link);
+        out().flush();
+        boolean isOpened = !noBrowser && DesktopBrowser.open(link);
+        PrintWriter err = spec.commandLine().getErr();
+        err.println((isOpened ? "Opening this link in your browser" : "Open this link in a browser")
+                + "; it works once. Ctrl-C ends the console.");
+        err.flush();
+    }
+}
