@@ -2,6 +2,8 @@ package io.unibus.gateway;
 
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.protocol.RoomId;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -13,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -54,8 +57,24 @@ public final class Gateway implements AutoCloseable {
      * @param connect returns a connected client with this listener
      */
     public static Gateway start(String version, Function<ClientListener, UnibusClient> connect) {
+        return start(version, connect, event -> {});
+    }
+
+    /**
+     * Returns such a gateway that passes on all events of its client, as the method {@code events} has them.
+     *
+     * @param onEvent must not block
+     */
+    public static Gateway start(
+            String version, Function<ClientListener, UnibusClient> connect, Consumer<JsonMap> onEvent) {
         Gateway gateway = new Gateway(version);
-        Runnable unused = gateway.events.watch(gateway.rooms);
+        Runnable unused = gateway.events.watch(new ClientEvents.Watcher() {
+            @Override
+            public void event(JsonMap event) {
+                onEvent.accept(event);
+            }
+        });
+        unused = gateway.events.watch(gateway.rooms);
         gateway.threads.execute(() -> gateway.run(connect));
         return gateway;
     }
@@ -105,6 +124,11 @@ public final class Gateway implements AutoCloseable {
         } catch (CompletionException e) {
             throw e.getCause() instanceof RuntimeException failure ? failure : e;
         }
+    }
+
+    /** Joins the room with this subject or id once the client is connected, and throws what the client throws. */
+    public RoomId joinRoom(String room) {
+        return rooms.find(client(), room).id();
     }
 
     /** Opens a session, which its creator closes. */

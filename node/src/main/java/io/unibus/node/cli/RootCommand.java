@@ -17,6 +17,7 @@ import io.unibus.node.cli.call.CallCommand;
 import io.unibus.node.cli.call.JobCommand;
 import io.unibus.node.cli.call.ServeCommand;
 import io.unibus.node.cli.call.WhoCommand;
+import io.unibus.node.cli.gateway.ChatCommand;
 import io.unibus.node.cli.gateway.GatewayCommand;
 import io.unibus.node.cli.invite.InviteCommand;
 import io.unibus.node.cli.invite.JoinCommand;
@@ -87,6 +88,7 @@ final class RootCommand extends BaseCommand {
             RoomCommand.class,
             SendCommand.class,
             ListenCommand.class,
+            ChatCommand.class,
             ServeCommand.class,
             CallCommand.class,
             WhoCommand.class,

@@ -1,0 +1,172 @@
+package io.unibus.gateway.chat;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.unibus.gateway.Gateway;
+import io.unibus.gateway.GatewayException;
+import io.unibus.gateway.GatewaySession;
+import io.unibus.gateway.Outlet;
+import io.unibus.gateway.WriteProgress;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.loopback.Exchange;
+import io.unibus.gateway.loopback.HttpProblem;
+import java.io.IOException;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The session of one tab. All that it says goes over one connection, as lines of JSON: first {@code feed}, its name;
+ * then an {@code event}, or the {@code id} of a request with {@code open}, {@code item}, {@code result} or {@code error};
+ * last perhaps {@code displaced}. Thread-safe; the exchange that reads it closes it.
+ */
+final class PageFeed implements AutoCloseable {
+    private static final int KEEP_ALIVE_SECONDS = 5;
+    private static final int MOST_QUEUED = 1024;
+    private static final JsonMap DISPLACED = Json.object().with("displaced", true);
+
+    /** The methods of the gateway that the page needs. */
+    private static final Set<String> METHODS = Set.of(
+            "hello",
+            "rooms.list",
+            "rooms.join",
+            "invitations.list",
+            "members.list",
+            "members.remove",
+            "strings.create",
+            "publish",
+            "page",
+            "subscribe",
+            "presence",
+            "call",
+            "jobs.list",
+            "jobs.submit",
+            "jobs.wait",
+            "cancel");
+
+    private record Line(JsonMap content, Runnable whenWritten) {}
+
+    private final String name = UUID.randomUUID().toString();
+    private final BlockingDeque<Line> lines = new LinkedBlockingDeque<>();
+    private final AtomicBoolean wasCongested = new AtomicBoolean();
+    private final WriteProgress progress = new WriteProgress();
+    private final GatewaySession session;
+
+    PageFeed(Gateway gateway) {
+        this.session = gateway.open(new Inbox());
+    }
+
+    String name() {
+        return name;
+    }
+
+    /** Begins the request in a body: {@code id}, {@code method} and {@code params}. Its answer is a line. */
+    void request(byte[] body) {
+        Json id;
+        String method;
+        JsonMap params;
+        try {
+            JsonMap request = Json.parse(body) instanceof JsonMap object ? object : Json.object();
+            id = Json.of(request.requiredInteger("id"));
+            method = request.requiredText("method");
+            params = request.object("params").orElse(Json.object());
+        } catch (RuntimeException e) {
+            throw new HttpProblem(400, "invalid-request", "The body must be an object with id, method and params.");
+        }
+        if (!METHODS.contains(method)) {
+            throw new HttpProblem(400, "unknown-method", "The page has no such method: use `unibus gateway`.");
+        }
+        session.request(id, method, params, body.length);
+    }
+
+    void tell(JsonMap event) {
+        add(Json.object().with("event", event));
+    }
+
+    /** Ends the feed, and tells the page not to open another by itself. */
+    void displace() {
+        lines.addFirst(new Line(DISPLACED, () -> {}));
+    }
+
+    private void add(JsonMap content) {
+        add(content, () -> {});
+    }
+
+    private void add(JsonMap content, Runnable whenWritten) {
+        progress.queued();
+        lines.add(new Line(content, whenWritten));
+    }
+
+    /** Writes lines until the client has gone, or the feed is displaced. An empty line shows that the gateway lives. */
+    void writeTo(Exchange exchange) throws IOException, InterruptedException {
+        exchange.onGone(this::displace);
+        exchange.setHeader("Content-Type", "application/x-ndjson");
+        exchange.start(200);
+        exchange.write((Json.object().with("feed", name) + "\n").getBytes(UTF_8));
+        while (true) {
+            if (lines.isEmpty() && wasCongested.getAndSet(false)) {
+                session.resume();
+            }
+            Line line = lines.poll(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+            exchange.write((line == null ? "\n" : line.content() + "\n").getBytes(UTF_8));
+            if (line != null) {
+                if (line.content().equals(DISPLACED)) {
+                    return;
+                }
+                progress.wrote();
+                line.whenWritten().run();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        session.close();
+        progress.stop();
+    }
+
+    private final class Inbox implements Outlet {
+        private JsonMap about(Json id) {
+            return Json.object().with("id", id);
+        }
+
+        @Override
+        public void open(Json stream) {
+            add(about(stream).with("open", true));
+        }
+
+        @Override
+        public void item(Json stream, long seq, JsonMap value) {
+            add(about(stream).with("item", value), () -> session.ack(stream, seq));
+        }
+
+        @Override
+        public void result(Json id, JsonMap result) {
+            add(about(id).with("result", result));
+        }
+
+        @Override
+        public void error(Json id, GatewayException error) {
+            add(about(id).with("error", error.toJson()));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> written() {
+            return progress.written();
+        }
+
+        @Override
+        public boolean isCongested() {
+            if (lines.size() < MOST_QUEUED) {
+                return false;
+            }
+            wasCongested.set(true);
+            return true;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+// Shows who and what is in a room: members, services, jobs and the fingerprint.
+
+import { confirmRemoval } from './dialogs.js';
+import { avatar, button, byId, counted, el, fill, time } from './dom.js';
+
+/** @import { Room, Target } from './room.js' */
+/** @import { Job, Member } from './types.js' */
+
+const SHOWN_JOBS = 8;
+
+/**
+ * @param {Room | undefined} room
+ * @param {string} me
+ * @param {(target: Target) => void} choose
+ */
+export function showDetails(room, me, choose) {
+  byId('details').hidden = byId('show-details').hidden = !room?.isUsable;
+  if (!room?.isUsable) return;
+  const id = room.info.room_id;
+  const isOwner = room.members.some((member) => member.endpoint === me && member.role === 'owner');
+  byId('invite').hidden = !isOwner || !room.info.encrypted;
+
+  const instances = [...room.present.values()];
+  const present = new Set([me, ...instances.map((instance) => instance.endpoint)]);
+  const members = room.members
+    .map((member) => ({ ...member, name: room.nameOf(member.endpoint), isPresent: present.has(member.endpoint) }))
+    .sort((a, b) => Number(b.isPresent) - Number(a.isPresent) || a.name.localeCompare(b.name));
+  fill(byId('members'), [id, members, me], () => members.map((member) => memberRow(room, member, member.endpoint === me, isOwner)));
+
+  const offers = instances.flatMap(({ endpoint, services }) => services.map((service) => ({ service, endpoint })));
+  const targets = [...new Map(offers.map((target) => [`${target.service.name} ${target.endpoint}`, target]))]
+    .sort(([a], [b]) => a.localeCompare(b))
+    .map(([, target]) => target);
+  byId('services-section').hidden = targets.length === 0;
+  fill(byId('services'), [id, targets, members], () => targets.map((target) => serviceRow(room, target, choose)));
+
+  const isOpen = (/** @type {Job} */ job) => Number(job.state === 'waiting' || job.state === 'running');
+  const jobs = room.jobs.toSorted((a, b) => isOpen(b) - isOpen(a) || Date.parse(b.submitted_at) - Date.parse(a.submitted_at));
+  byId('jobs-section').hidden = jobs.length === 0 && !room.jobsProblem;
+  fill(byId('jobs'), [id, jobs.slice(0, SHOWN_JOBS), jobs.length, room.jobsProblem], () => [
+    room.jobsProblem && el('li', 'problem', `Not up to date: ${room.jobsProblem}`),
+    ...jobs.slice(0, SHOWN_JOBS).map((job) => jobRow(room, job)),
+    jobs.length > SHOWN_JOBS && el('li', 'hint', `and ${counted(jobs.length - SHOWN_JOBS, 'more job')}: unibus job list`),
+  ]);
+
+  byId('fingerprint-section').hidden = !room.fingerprint;
+  fill(byId('fingerprint'), room.fingerprint, () => [room.fingerprint]);
+}
+
+/**
+ * @param {Room} room
+ * @param {Member & { name: string, isPresent: boolean }} member
+ * @param {boolean} isMe
+ * @param {boolean} mayRemove
+ */
+function memberRow(room, member, isMe, mayRemove) {
+  const traits = [isMe ? 'you' : member.isPresent && 'present', member.role === 'owner' && 'owner', member.revoked && 'revoked'];
+  const key = el('code', '', member.endpoint.slice(0, 8));
+  key.title = member.endpoint;
+  const about = el('span', 'hint', ...traits.filter(Boolean).map((trait) => `${trait} · `), key);
+  return el(
+    'li',
+    member.isPresent ? 'present' : '',
+    avatar(member.name, member.endpoint),
+    el('div', '', el('bdi', 'name', member.name), about),
+    mayRemove && !isMe && button('quiet', 'Remove', () => confirmRemoval(room, member.endpoint), `Remove ${member.name}`),
+  );
+}
+
+/**
+ * @param {Room} room
+ * @param {Target} target
+ * @param {(target: Target) => void} choose
+ */
+function serviceRow(room, target, choose) {
+  const { name, description, takes_jobs } = target.service;
+  const worker = room.nameOf(target.endpoint);
+  const verb = takes_jobs ? 'Submit' : 'Call';
+  const title = el('span', '', el('code', 'name', name), ' ', el('bdi', 'hint', worker));
+  return el(
+    'li',
+    '',
+    el('div', '', title, description && el('bdi', 'hint', description)),
+    button('', verb, () => choose(target), `${verb} ${name} of ${worker}`),
+  );
+}
+
+/**
+ * @param {Room} room
+ * @param {Job} job
+ */
+function jobRow(room, job) {
+  const attempt = job.attempts > 1 && ` · attempt ${job.attempts} of ${job.max_attempts}`;
+  const about = el('span', 'hint', el('bdi', '', room.nameOf(job.submitter)), ' · ', time(Date.parse(job.submitted_at)), attempt);
+  const title = el('span', '', el('code', 'name', job.service), ' ', el('bdi', 'hint', job.key));
+  return el(
+    'li',
+    '',
+    el('div', '', title, about, job.error && el('bdi', 'problem', job.error)),
+    el('span', `pill ${job.state}`, job.state),
+  );
+}

@@ -1,0 +1,86 @@
+// What owners do: invite and remove.
+
+import { button, byId, el } from './dom.js';
+import { GatewayError } from './gateway.js';
+
+/** @import { Child } from './dom.js' */
+/** @import { Room } from './room.js' */
+
+const dialog = /** @type {HTMLDialogElement} */ (byId('dialog'));
+dialog.addEventListener('close', () => dialog.open || dialog.replaceChildren()); // an invitation string is a secret
+
+/**
+ * Opens the dialog. It stays, with the reason, if its action fails.
+ * @param {string} title
+ * @param {Child[]} content
+ * @param {HTMLButtonElement} submit
+ * @param {() => Promise<void>} action
+ */
+function open(title, content, submit, action) {
+  const heading = el('h2', '', title);
+  heading.id = 'dialog-title';
+  const problem = el('p', 'problem');
+  problem.role = 'alert';
+  const close = button('', 'Close', () => dialog.close());
+  const form = el('form', '', heading, ...content, problem, el('div', 'actions', close, submit));
+  form.addEventListener('submit', async (event) => {
+    event.preventDefault();
+    submit.disabled = true;
+    problem.textContent = '';
+    try {
+      await action();
+    } catch (thrown) {
+      problem.textContent = GatewayError.of(thrown).message;
+    }
+    submit.disabled = false;
+  });
+  dialog.replaceChildren(form);
+  if (!dialog.open) dialog.showModal();
+  (form.querySelector('input, textarea') ? /** @type {HTMLElement} */ (form.querySelector('input, textarea')) : close).focus();
+}
+
+/** @param {Room} room */
+export function invite(room) {
+  const name = el('input', '');
+  name.required = true;
+  name.autocomplete = 'off';
+  const content = [el('label', '', 'Their name in this room', name), el('p', 'hint', 'You sign this name, and everybody here sees it.')];
+  open(`Invite to ${room.info.subject}`, content, el('button', 'primary', 'Create invitation'), async () => {
+    const made = await room.ask('strings.create', { name: name.value.trim() });
+    const command = el('textarea', 'secret', `unibus join ${made.string}`);
+    command.readOnly = true;
+    command.rows = 6;
+    command.ariaLabel = 'The command to join';
+    const until = new Date(made.expires_at).toLocaleString();
+    const advice = `Pass it on in private. It works once, until ${until}. Keep unibus chat running: it lets them in.`;
+    const copy = el('button', 'primary', 'Copy');
+    open(`Invitation for ${name.value}`, [command, el('p', 'hint', advice)], copy, async () => {
+      await navigator.clipboard.writeText(command.value);
+      copy.textContent = 'Copied';
+    });
+    command.select();
+  });
+}
+
+/**
+ * @param {Room} room
+ * @param {string} endpoint
+ */
+export function confirmRemoval(room, endpoint) {
+  const effect = room.info.encrypted
+    ? 'The room gets a new key, so they cannot read what is said from now on. Open invitations to this room become void.'
+    : 'They are no longer a member of this room.';
+  const outcome = el('p', '', effect);
+  const remove = el('button', 'danger', 'Remove');
+  open(`Remove ${room.nameOf(endpoint)}?`, [el('code', 'hint', endpoint), outcome], remove, async () => {
+    /** @type {{ unconfirmed: string[] }} */
+    const { unconfirmed } = await room.ask('members.remove', { endpoint });
+    room.refreshMembers();
+    if (unconfirmed.length > 0) {
+      remove.hidden = true;
+      outcome.textContent = `Removed. These have not confirmed the new key yet, and may still use the old one: ${unconfirmed.map((key) => room.nameOf(key)).join(', ')}.`;
+    } else if (remove.isConnected) {
+      dialog.close();
+    }
+  });
+}

@@ -1,0 +1,137 @@
+// Shows the state of things: the list of rooms, the head of one, lost connections and alarms.
+
+import { button, byId, counted, el, fill } from './dom.js';
+
+/** @import { FeedState } from './gateway.js' */
+/** @import { Room } from './room.js' */
+
+/** @type {Record<string, [string, string] | undefined>} */
+const OUTAGES = {
+  lost: ['This page has lost unibus chat.', 'Nothing arrives or is sent. If the command has ended, start it again and open its new link.'],
+  displaced: ['The chat is open in too many tabs.', 'Reload to go on in this one.'],
+  unauthorized: ['This browser is not let in.', 'Run unibus chat, and open the link that it prints.'],
+  'link-used': ['This link has been used.', 'It works once. If that was not you, end unibus chat now. Start it again for a new link.'],
+  bus: ['The connection to the bus is lost.', 'Reconnecting. What you send waits until then.'],
+};
+
+/** @type {Record<string, string>} */
+const MEANINGS = {
+  forged: 'The node claims something about it that no owner has signed.',
+  forked: 'There are two signed versions of who is in it. Others may see a different room than you do.',
+  'rolled back': 'The node has lost or hides changes that you have seen. Somebody who was removed may be back.',
+};
+
+/**
+ * @param {FeedState} feed
+ * @param {boolean} isOnBus
+ * @param {string} problem why the rooms could not be listed
+ */
+export function showConnection(feed, isOnBus, problem) {
+  const state = feed === 'open' && !isOnBus ? 'bus' : feed;
+  const outage = OUTAGES[state] ?? (problem ? ['Your rooms could not be listed.', problem] : undefined);
+  fill(byId('outage'), outage, () => (outage ? [el('strong', '', `⚠ ${outage[0]}`), ' ', outage[1]] : []));
+  const word = state === 'open' ? 'Connected' : state === 'connecting' ? 'Connecting…' : 'Not connected';
+  byId('connection').className = state === 'open' ? 'up' : 'down';
+  fill(byId('connection'), word, () => [word]);
+}
+
+/**
+ * @param {Room[]} rooms
+ * @param {Room | undefined} current
+ */
+export function showRooms(rooms, current) {
+  const entries = rooms.map((room) => ({
+    id: room.info.room_id,
+    subject: room.info.subject,
+    isCurrent: room === current,
+    badge: badgeOf(room),
+  }));
+  fill(byId('rooms'), entries, () =>
+    entries.map(({ id, subject, isCurrent, badge }) => {
+      const link = el('a', '', el('span', '', subject), badge && el('span', `pill ${badge[0]}`, badge[1]));
+      link.href = `#${new URLSearchParams({ room: id })}`;
+      if (isCurrent) link.ariaCurrent = 'page';
+      return el('li', '', link);
+    }),
+  );
+  const alarmed = current?.alarm ? current : rooms.find((room) => room.alarm);
+  const unread = rooms.reduce((sum, room) => sum + room.unread, 0);
+  const mark = alarmed ? `⚠ ${alarmed.info.subject} is ${alarmed.alarm?.word} · ` : unread ? `(${unread}) ` : '';
+  document.title = `${mark}${current && current !== alarmed ? `${current.info.subject} · ` : ''}unibus chat`;
+  showAlarm(alarmed, alarmed === current);
+}
+
+/** @param {Room} room */
+function badgeOf(room) {
+  if (room.alarm) return ['alarm', `⚠ ${room.alarm.word}`];
+  if (room.hasLeft) return ['', 'left'];
+  if (!room.isAccepted) return room.invitation && ['running', 'invited'];
+  return room.unread > 0 && ['unread', `${Math.min(room.unread, 99)} new`];
+}
+
+/**
+ * @param {Room | undefined} room
+ * @param {boolean} isCurrent
+ */
+function showAlarm(room, isCurrent) {
+  const alarm = room?.alarm;
+  document.body.classList.toggle('alarmed', Boolean(alarm) && isCurrent);
+  fill(byId('alarm'), [room?.info.subject, alarm, isCurrent], () => {
+    if (!room || !alarm) return [];
+    if (!isCurrent) return [el('strong', '', `⚠ Your room ${room.info.subject} is ${alarm.word}. Open it to see why.`)];
+    return [
+      el('h2', 'title', `⚠ This room is ${alarm.word}`),
+      el('p', 'meaning', MEANINGS[alarm.word], ' This page neither sends nor receives here. Talk to the owners over another channel.'),
+      el('p', 'detail', alarm.detail),
+    ];
+  });
+}
+
+/** @param {number} millis */
+function span(millis) {
+  if (millis >= 2 * 86_400_000) return counted(Math.round(millis / 86_400_000), 'day');
+  return millis >= 3_600_000 ? counted(Math.round(millis / 3_600_000), 'hour') : counted(Math.ceil(millis / 60_000), 'minute');
+}
+
+/**
+ * @param {Room | undefined} room
+ * @param {boolean} hasNoRooms
+ */
+export function showHead(room, hasNoRooms) {
+  fill(byId('subject'), room?.info.subject, () => [room?.info.subject ?? 'unibus chat']);
+  const verified = room?.isLoaded && room.isUsable ? room.info : undefined;
+  fill(byId('traits'), [verified, room?.problem], () => [
+    verified &&
+      (verified.encrypted
+        ? el('span', '', el('span', 'wide', 'End-to-end '), 'encrypted')
+        : el('strong', 'caution', '⚠ Not encrypted, not signed')),
+    verified && (verified.history ? ` · keeps ${span(verified.history.max_age_ms)}` : ' · no history'),
+    verified && room?.problem && el('span', 'caution', ` · ⚠ ${room.problem}`),
+  ]);
+  const words = startOf(room, hasNoRooms);
+  fill(byId('start'), [room?.info.room_id, words], () => [
+    el('p', '', words),
+    room && !room.isAccepted && !room.hasLeft && !room.alarm && button('primary', 'Join this room', () => room.accept()),
+  ]);
+}
+
+/**
+ * Returns what stands above the first message.
+ * @param {Room | undefined} room
+ * @param {boolean} hasNoRooms
+ */
+function startOf(room, hasNoRooms) {
+  if (!room)
+    return hasNoRooms ? 'You are in no room yet. Make one with “unibus room create SUBJECT”, or join with an invitation string.' : '';
+  if (room.alarm) return room.messages.length > 0 ? 'These messages were verified before the alarm.' : '';
+  if (room.hasLeft) return 'You are no longer in this room.';
+  if (!room.isAccepted) {
+    if (!room.invitation) return 'The node lists you in this room. It is not verified yet.';
+    const { author, members } = room.invitation;
+    const name = members.find((member) => member.endpoint === author)?.name ?? 'Somebody';
+    return author ? `${name} has invited you, signing with the key ${author}.` : 'You are listed in this room. Nobody has signed that.';
+  }
+  if (!room.isLoaded) return room.problem ? `This room does not open yet: ${room.problem}` : 'Opening…';
+  if (room.hasOlder) return 'Loading older messages…';
+  return room.info.history ? 'This is the beginning of what you can read here.' : 'You see what is said while this page is open.';
+}
