@@ -1217,6 +1217,42 @@ paths:
         "500": { $ref: "#/components/responses/Failed" }
         "503": { $ref: "#/components/responses/Busy" }
 
+  /nodes/{node}/safe-to-stop:
+    parameters:
+      - name: node
+        in: path
+        required: true
+        description: The name of the node, or `id:` and the id of its server.
+        schema: { type: string }
+    get:
+      operationId: safeToStop
+      tags: [operations]
+      summary: Whether every bucket and history keeps its quorum without a node
+      description: For the host itself and admins. The servers are asked anew; a replica that is missing or behind does not count.
+      security: [{}, { callerByName: [] }]
+      responses:
+        "200":
+          description: The verdict.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/StopVerdict" }
+        "400": { $ref: "#/components/responses/MalformedParameter" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/AdminOnly" }
+        "404":
+          description: The cluster has no such node. `node-not-found`.
+          content:
+            application/problem+json:
+              schema:
+                title: SafeToStopNodeNotFoundProblem
+                allOf:
+                  - $ref: "#/components/schemas/Problem"
+                  - properties: { code: { enum: [node-not-found] } }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/Unavailable" }
+
   /status:
     get:
       operationId: status
@@ -1936,6 +1972,14 @@ components:
           type: array
           description: The worst first; empty exactly when healthy.
           items: { $ref: "#/components/schemas/HealthProblem" }
+    StopVerdict:
+      type: object
+      additionalProperties: false
+      required: [node, safe, reasons]
+      properties:
+        node: { type: string }
+        safe: { type: boolean }
+        reasons: { type: array, items: { type: string }, description: Sentences; empty exactly when it is safe. }
     HealthProblem:
       type: object
       additionalProperties: false

@@ -2,6 +2,13 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.BusRoom;
+import io.unibus.client.From;
+import io.unibus.client.Identity;
+import io.unibus.client.Receipt;
+import io.unibus.client.UnibusClient;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -9,8 +16,15 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,6 +35,7 @@ final class ClusterScriptIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int USAGE = 2;
     private static final int UNAVAILABLE = 69;
+    private static final int TRY_AGAIN = 75;
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -45,6 +60,98 @@ final class ClusterScriptIT {
         assertThat(down.exitCode()).as(down.errors()).isZero();
         assertThat(down.output()).contains("rm -r ");
         assertThat(data(1)).exists();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void rollLosesNoMessageAndNoNodeMayStopWhileAReplicaIsMissing() {
+        assertThat(cluster("up").exitCode()).isZero();
+        Identity admin = Identity.generate(Randoms.secure(Settings.random()));
+        assertThat(on(1, "user", "add", admin.endpoint().nkey(), "--handle", "admin", "--admin")
+                        .exitCode())
+                .isZero();
+        try (UnibusClient client =
+                        UnibusClient.builder(url(1)).identity(admin).stateless().connect();
+                Workers workers = new Workers()) {
+            RoomPolicy kept = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 32L << 20));
+            BusRoom room = client.room(client.createRoom(Optional.empty(), kept).id());
+            Queue<String> received = new ConcurrentLinkedQueue<>();
+            room.subscribe(From.beginning(), message -> received.add(message.text()));
+            List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
+            AtomicBoolean done = new AtomicBoolean();
+            workers.begin(() -> {
+                while (!done.get()) {
+                    receipts.add(room.publish(String.valueOf(receipts.size())));
+                    Await.pause(Duration.ofMillis(20));
+                }
+            });
+
+            Unibus.Result rolled = cluster("roll");
+            System.out.print(rolled.errors() + rolled.output());
+            assertThat(rolled.exitCode()).as(rolled.errors()).isZero();
+            assertThat(rolled.output()).contains("node1: node ready", "node2: node ready", "node3: node ready");
+            for (int node = 1; node <= 3; node++) {
+                assertThat(reasonsAgainstStopping(node)).as("under messages").isEmpty();
+            }
+            requireNoStopWithoutNode3();
+
+            done.set(true);
+            workers.awaitEnd();
+            assertThat(receipts)
+                    .allSatisfy(
+                            receipt -> assertThat(receipt).succeedsWithin(LIMIT).matches(Receipt::isStored));
+            Await.until("all messages to arrive", LIMIT, () -> received.size() >= receipts.size());
+            assertThat(received)
+                    .containsExactlyInAnyOrderElementsOf(IntStream.range(0, receipts.size())
+                            .mapToObj(String::valueOf)
+                            .toList());
+            System.out.printf("ClusterScriptIT: %d messages, each stored and received once%n", receipts.size());
+        }
+        cluster("kill", "2", "--host");
+        cluster("kill", "3", "--host");
+        Await.until(
+                "the quorum to be lost", LIMIT, () -> !isReady(1) && status(1).startsWith("NO QUORUM: "));
+        assertThat(reasonsAgainstStopping(1)).isNotEmpty();
+        System.out.print(status(1));
+        assertThat(cluster("down").exitCode()).isZero();
+    }
+
+    private void requireNoStopWithoutNode3() {
+        cluster("kill", "3", "--host");
+        assertThat(reasonsAgainstStopping(2)).as("at once").isNotEmpty();
+        Await.until(
+                "the history to have a leader",
+                LIMIT,
+                () -> reasonsAgainstStopping(3).isEmpty());
+        Unibus.Result refused = on(1, "cluster", "safe-to-stop");
+        assertThat(refused.exitCode()).isEqualTo(TRY_AGAIN);
+        assertThat(refused.output()).contains("NOT safe to stop node1", "The history of room", "node3 is missing");
+        assertThat(on(1, "cluster", "safe-to-stop", "node4").errors()).contains("node-not-found");
+        Await.until("the status to show the history", LIMIT, () -> status(1).contains("HISTORY OF"));
+        String status = status(1);
+        System.out.print(refused.output() + status);
+        assertThat(status).startsWith("DEGRADED: ").contains("Node node3 does not answer.");
+
+        assertThat(cluster("start", "3").exitCode()).isZero();
+        assertThat(on(1, "cluster", "safe-to-stop", "node2", "--wait").exitCode())
+                .isZero();
+        Await.until("the cluster to be healthy", LIMIT, () -> status(1).startsWith("HEALTHY: "));
+    }
+
+    private List<String> reasonsAgainstStopping(int node) {
+        Http.Answer answer = Http.get(url(1), "/nodes/node" + node + "/safe-to-stop");
+        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+        return answer.json().strings("reasons");
+    }
+
+    private String status(int node) {
+        return on(node, "status").output();
+    }
+
+    private Unibus.Result on(int node, String... arguments) {
+        List<String> words = new ArrayList<>(List.of(arguments));
+        words.addAll(List.of("--data-dir", data(node).toString()));
+        return scenario.unibus().run(scenario.unibus().builder(words), LIMIT);
     }
 
     /** Two nodes of a new cluster would wait for the third for ever. */
@@ -86,6 +193,7 @@ final class ClusterScriptIT {
                 List.of("kill", "4"),
                 List.of("kill", "1", "--hard"),
                 List.of("up", "1"),
+                List.of("roll", "1"),
                 List.of("status", "1"),
                 List.of("stop", "1", "2"))) {
             Unibus.Result refused = cluster(bad.toArray(String[]::new));
@@ -93,11 +201,16 @@ final class ClusterScriptIT {
             assertThat(refused.errors()).contains("usage: ");
         }
         assertThat(cluster("status").exitCode()).as("nothing runs").isEqualTo(UNAVAILABLE);
+        assertThat(cluster("roll").errors()).contains("nothing was restarted");
         assertThat(cluster("kill", "1").output()).contains("node1 does not run");
     }
 
     private boolean isReady(int node) {
-        return Http.isReady(URI.create("http://" + network.host(node) + ":" + ClusterNetwork.HTTP_PORT));
+        return Http.isReady(url(node));
+    }
+
+    private URI url(int node) {
+        return URI.create("http://" + network.host(node) + ":" + ClusterNetwork.HTTP_PORT);
     }
 
     private Path data(int node) {

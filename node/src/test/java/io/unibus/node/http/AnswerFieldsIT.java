@@ -280,6 +280,7 @@ final class AnswerFieldsIT {
             call(200, "GET /console/activity", "");
             call(200, "GET /console/audit?limit=5", "");
             call(404, "DELETE /nodes/{node}", "", "absent");
+            call(200, "GET /nodes/{node}/safe-to-stop", "", "node-1");
             call(enforcing.http(), 200, "GET /status", "");
             call(URI.create(unready.url()), 503, "GET /readyz", "");
         }

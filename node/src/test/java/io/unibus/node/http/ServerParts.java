@@ -18,6 +18,7 @@ import io.unibus.node.control.InvitationControl;
 import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.HistoryCensus;
+import io.unibus.node.health.StopCheck;
 import io.unibus.node.history.TestHistories;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.auth.CallerAuthenticator;
@@ -142,6 +143,7 @@ public final class ServerParts {
                         Optional.empty(),
                         readiness,
                         new HealthCheck(config, Optional.empty(), census, tls, Optional.empty(), clock),
+                        new StopCheck(config, Optional.empty()),
                         metrics,
                         denials,
                         store,

@@ -13,13 +13,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code unibus cluster}: changes which nodes a cluster has. */
+/** {@code unibus cluster}: removes a node of a cluster, or asks whether one may stop. */
 @Command(
         name = "cluster",
-        description = "Change the nodes of a cluster. A new node joins by itself when it is started.",
-        subcommands = ClusterCommand.Remove.class,
+        description = "Remove a node of a cluster, or ask whether one may stop. A new node joins by itself.",
+        subcommands = {ClusterCommand.Remove.class, SafeToStopCommand.class},
         footer = {"", "Example:", "  unibus cluster remove --identity admin.seed node3"})
 public final class ClusterCommand extends BaseCommand {
+    static void requireNodeName(CommandLine command, String name) {
+        if (!name.matches("(id:)?[A-Za-z0-9_-]+")) {
+            throw new CommandLine.ParameterException(
+                    command, "a node's name has letters, digits, - and _; `unibus status` shows them");
+        }
+    }
+
     @Command(
             name = "remove",
             description = {
@@ -47,10 +54,7 @@ public final class ClusterCommand extends BaseCommand {
 
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
-            if (!name.matches("(id:)?[A-Za-z0-9_-]+")) {
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(), "a node's name has letters, digits, - and _; `unibus status` shows them");
-            }
+            requireNodeName(spec.commandLine(), name);
             confirmation.require(
                     spec.commandLine().getErr(),
                     "Remove node " + name + " from the cluster for good? The others take over its replicas, and"

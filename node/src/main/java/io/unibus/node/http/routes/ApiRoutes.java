@@ -6,6 +6,7 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.InvitationControl;
 import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.node.control.Joiner;
+import io.unibus.node.health.StopVerdict;
 import io.unibus.node.http.auth.CallerAuthenticator;
 import io.unibus.node.http.bus.BusUpgrade;
 import io.unibus.node.http.exchange.HttpAnswer;
@@ -210,6 +211,9 @@ public final class ApiRoutes {
                 loopbackOrAdmin("/peers", overview::peers),
                 loopbackOrAdmin("/overview/rooms", overview::rooms),
                 loopbackOrAdmin("/overview/users", overview::users),
+                loopbackOrAdmin(
+                        "/nodes/{node}/safe-to-stop",
+                        request -> answerWith(200, operations.safeToStop(request), StopVerdict::writeFields)),
                 loopbackOrAdmin("/status", request -> operations.status(nodes.nodes())),
                 new Route("GET", "/metrics", Route.Access.LOOPBACK_OR_ADMIN, request -> {
                     if (!operations.showsMetricsToken(request)) {

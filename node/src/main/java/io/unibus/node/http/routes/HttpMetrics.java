@@ -78,7 +78,7 @@ public final class HttpMetrics {
                 .name("unibus_quorum_unconfirmed_total")
                 .help("Requests denied because no quorum confirmed the node's data in time.")
                 .register(registry);
-        cluster.ifPresent(this::watch);
+        cluster.ifPresent(keeper -> watch(keeper, census));
         backups.ifPresent(this::watchBackups);
         if (bus.waitingLogins().isPresent()) {
             watchLogins(bus);
@@ -203,11 +203,11 @@ public final class HttpMetrics {
                 (double) backups.state().config().every().toSeconds());
     }
 
-    private void watch(ClusterKeeper cluster) {
+    private void watch(ClusterKeeper cluster, HistoryCensus census) {
         gauge(
                 "unibus_cluster_failure_tolerance",
                 "Number of servers that can fail now without preventing any write.",
-                () -> cluster.state().tolerance());
+                () -> census.tolerance(cluster.state()));
         GaugeWithCallback.builder()
                 .name("unibus_cluster_quorum")
                 .help("1 while a majority of the replicas of a bucket answers, otherwise 0.")

@@ -7,6 +7,8 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.health.HealthCheck;
+import io.unibus.node.health.StopCheck;
+import io.unibus.node.health.StopVerdict;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.host.Version;
 import io.unibus.node.http.exchange.HttpAnswer;
@@ -16,6 +18,7 @@ import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusNodes;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.store.Outcome;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
@@ -37,6 +40,7 @@ public final class OperatorRoutes {
     private final Optional<ClusterKeeper> cluster;
     private final ReadinessCheck readiness;
     private final HealthCheck health;
+    private final StopCheck stops;
     private final HttpMetrics metrics;
     private final DenialCounter denials;
     private final Store store;
@@ -51,6 +55,7 @@ public final class OperatorRoutes {
             Optional<ClusterKeeper> cluster,
             ReadinessCheck readiness,
             HealthCheck health,
+            StopCheck stops,
             HttpMetrics metrics,
             DenialCounter denials,
             Store store,
@@ -65,6 +70,7 @@ public final class OperatorRoutes {
         this.tls = tls;
         this.readiness = readiness;
         this.health = health;
+        this.stops = stops;
         this.metrics = metrics;
     }
 
@@ -134,6 +140,10 @@ public final class OperatorRoutes {
                     later -> backups.ifPresent(keeper -> later.object("backup", keeper.state()::writeFields)));
             json.array("denials", denials.all(), OperatorRoutes::writeDenial);
         });
+    }
+
+    Outcome<StopVerdict> safeToStop(RouteRequest request) {
+        return stops.judge(request.node());
     }
 
     private String clusterName() {

@@ -1,0 +1,148 @@
+package io.unibus.node.cli.operator;
+
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.ProblemException;
+import io.unibus.client.StatusClient;
+import io.unibus.node.cli.options.AdminOptions;
+import io.unibus.node.cli.options.ArgumentConverters;
+import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.options.JsonOption;
+import io.unibus.node.cli.options.NodeAddress;
+import io.unibus.node.cli.options.Peer;
+import io.unibus.node.cli.terminal.PrintableText;
+import io.unibus.node.health.StopVerdict;
+import io.unibus.node.host.ExitCode;
+import io.unibus.node.host.FatalException;
+import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.MalformedException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus cluster safe-to-stop}: asks whether the cluster keeps its quorum without a node. */
+@Command(
+        name = "safe-to-stop",
+        description = {
+            "Exit with 0 only if every bucket and history keeps its quorum without a node; otherwise print the reasons,"
+                    + " and exit with 75.",
+            "",
+            "The servers are asked anew, and a replica that is missing or behind does not count. The answer reserves"
+                    + " nothing: stop one node at a time."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus cluster safe-to-stop --wait && systemctl restart unibus",
+            "  unibus cluster safe-to-stop --profile default node2"
+        })
+final class SafeToStopCommand extends BaseCommand implements Callable<Integer> {
+    private static final long POLL_MILLIS = 500;
+
+    @Parameters(
+            paramLabel = "NODE",
+            arity = "0..1",
+            description = "The node's name, as `unibus status` shows it. Default: the node that is asked.")
+    private @Nullable String name;
+
+    @Mixin
+    private final AdminOptions options = new AdminOptions();
+
+    @Option(names = "--wait", description = "Ask again until it is safe.")
+    private boolean waits;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToTimeout.class,
+            description = "The longest wait with --wait. Default: 5m.")
+    private Duration timeout = Duration.ofMinutes(5);
+
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        if (name != null) {
+            ClusterCommand.requireNodeName(spec.commandLine(), name);
+        }
+        Function<String, byte[]> requests = requests();
+        StopVerdict verdict = await(requests, name != null ? name : ownName(requests));
+        json.print(out(), verdict::writeFields, () -> print(verdict, out()));
+        return (verdict.isSafe() ? ExitCode.OK : ExitCode.TRY_AGAIN).code();
+    }
+
+    /** Returns a function that gets a path, as an admin or from the node's host. */
+    private Function<String, byte[]> requests() {
+        Optional<Peer> admin = options.named();
+        if (admin.isPresent()) {
+            if (name == null && !admin.get().node().others().isEmpty()) {
+                throw new ParameterException(
+                        spec.commandLine(), "several nodes can answer this command: name the one to stop");
+            }
+            ControlPlaneClient client = admin.get().control();
+            return path -> client.request("GET", path, new byte[0]);
+        }
+        NodeAddress asked = options.node().addressPreferringUrl();
+        return new StatusClient(asked.url(), Optional.empty(), asked.trust())::get;
+    }
+
+    private static String ownName(Function<String, byte[]> requests) {
+        return JsonObject.parseAnswer(requests.apply("/status"))
+                .object("node")
+                .orElseThrow(() -> new MalformedException("status", "it shows no node"))
+                .requiredString("name");
+    }
+
+    private StopVerdict await(Function<String, byte[]> requests, String node) throws InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
+        StopVerdict verdict = ask(requests, node);
+        List<String> told = List.of();
+        while (waits && !verdict.isSafe() && System.nanoTime() - deadline < 0) {
+            if (!verdict.reasons().equals(told)) {
+                told = verdict.reasons();
+                spec.commandLine().getErr().println(PrintableText.of("waiting: " + String.join(" ", told)));
+            }
+            Thread.sleep(POLL_MILLIS);
+            verdict = ask(requests, node);
+        }
+        return verdict;
+    }
+
+    private static StopVerdict ask(Function<String, byte[]> requests, String node) {
+        try {
+            JsonObject answer = JsonObject.parseAnswer(requests.apply("/nodes/" + node + "/safe-to-stop"));
+            StopVerdict verdict = new StopVerdict(node, answer.strings("reasons"));
+            if (verdict.isSafe() != answer.requiredBoolean("safe")) {
+                throw new MalformedException("safe", "it contradicts the reasons");
+            }
+            return verdict;
+        } catch (ProblemException e) {
+            if (e.status() == 404 && !e.hasCode("node-not-found")) {
+                throw new FatalException(
+                        ExitCode.UNAVAILABLE,
+                        "the node that was asked is older than unibus 0.2, and cannot tell: ask one that is upgraded, or"
+                                + " see in `unibus status` whether the cluster survives the loss of a node",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private static void print(StopVerdict verdict, PrintWriter out) {
+        out.println(PrintableText.of(
+                verdict.isSafe()
+                        ? "Safe to stop " + verdict.node() + ": every bucket and history keeps its quorum."
+                        : "NOT safe to stop " + verdict.node() + ":"));
+        verdict.reasons().forEach(reason -> out.println(PrintableText.of("  - " + reason)));
+    }
+}
