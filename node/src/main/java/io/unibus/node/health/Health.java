@@ -79,8 +79,8 @@ public record Health(Verdict verdict, String summary, List<Finding> problems) {
     private static String tolerance(ClusterFacts facts) {
         int more = facts.tolerance();
         if (more > 0) {
-            return "The cluster works, and survives the loss of " + more
-                    + Sentences.byNumber(more, " more node.", " more nodes.");
+            return "The cluster works, and survives the loss of any "
+                    + Sentences.byNumber(more, "one node.", more + " nodes.");
         }
         return facts.state().tolerance() > 0
                 ? "The cluster works, but a history would not survive the loss of one more node."

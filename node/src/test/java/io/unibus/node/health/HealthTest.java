@@ -40,7 +40,7 @@ final class HealthTest {
     void wholeClusterIsHealthy() {
         assertThat(health(READY, buckets(5, 5, 5), history(5, 5, 5)))
                 .isEqualTo(new Health(
-                        Verdict.HEALTHY, "The cluster works, and survives the loss of 1 more node.", List.of()));
+                        Verdict.HEALTHY, "The cluster works, and survives the loss of any one node.", List.of()));
     }
 
     @Test

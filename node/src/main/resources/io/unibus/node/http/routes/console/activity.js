@@ -28,8 +28,11 @@ const CHARTS = [
   { title: 'Refusals', unit: '/s', format: rounded, read: (one) => rate(one, one.refusals) },
 ];
 
-/** @param {Activity} activity */
-export function activityCard(activity) {
+/** @param {Activity} answer */
+export function activityCard(answer) {
+  // The charts of a young node begin with its first sample, not with a long void.
+  const minutes = Math.ceil((Date.parse(answer.now) - Date.parse(answer.samples[0]?.time ?? answer.now)) / 60_000);
+  const activity = { ...answer, window_seconds: Math.min(60 * Math.max(minutes, 2), answer.window_seconds) };
   return [
     heading('Activity', `on ${activity.node}, in the last ${activity.window_seconds / 60} minutes`),
     html('div', { class: 'charts' }, ...CHARTS.map((chart) => figure(chart, activity))),

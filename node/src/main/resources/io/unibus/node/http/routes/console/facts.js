@@ -12,14 +12,13 @@ export function factsCard({ node, nats, bus_auth: mode, tls, backup, disk, healt
     return problem ? state(problem.severity, text) : text;
   };
   const restarts = nats.restarts > 0 ? `, ${counted(nats.restarts, 'restart')}` : '';
-  const expired = tls && Date.parse(tls.certificate_expires_at) < now;
   return [
     heading('This node', node.name),
     definitions([
       ['Running for', duration((now - Date.parse(node.started_at)) / 1000)],
       ['nats-server', judged('bus', `${nats.version}${restarts}`)],
       ['Bus-auth', judged('modes', mode)],
-      ['TLS', tls ? judged('certificate', `${expired ? 'expired' : 'valid until'} ${day(tls.certificate_expires_at)}`) : quiet('off')],
+      ['TLS', tls ? judged('certificate', validity(tls.certificate_expires_at, now)) : quiet('off')],
       ['Last backup', backup ? judged('backup', backupAge(backup.age_seconds)) : quiet('not set up')],
       ['Disk', disk ? judged('disk', `${size(disk.free_bytes)} free`) : quiet('not known')],
     ]),
@@ -29,4 +28,12 @@ export function factsCard({ node, nats, bus_auth: mode, tls, backup, disk, healt
 /** @param {number | undefined} seconds */
 function backupAge(seconds) {
   return seconds === undefined ? 'none yet' : `${duration(seconds)} ago`;
+}
+
+/** @type {(end: string, now: number) => string} */
+function validity(end, now) {
+  if (end.startsWith('9999-')) {
+    return 'on, does not expire'; // RFC 5280, 4.1.2.5
+  }
+  return `${Date.parse(end) < now ? 'expired' : 'valid until'} ${day(end)}`;
 }

@@ -36,10 +36,10 @@ export function nodesCard(status) {
 /** @type {(members: Member[]) => Placed[]} */
 function ring(members) {
   const count = members.length;
-  const [across, down] = count <= 3 ? [count === 2 ? 118 : 140, 80] : [44 * count, 26 * count];
+  const [across, down] = count <= 3 ? [count === 2 ? 118 : 140, 100] : [44 * count, 26 * count];
   return members.map((member, index) => {
-    const angle = (2 * Math.PI * index) / count - (count === 2 ? Math.PI / 2 : 0);
-    return { member, x: Math.round(across * Math.sin(angle)), y: Math.round(-down * Math.cos(angle)) };
+    const angle = (2 * Math.PI * index) / count + (count === 2 ? Math.PI / 2 : 0);
+    return { member, x: Math.round(-across * Math.sin(angle)), y: Math.round(-down * Math.cos(angle)) };
   });
 }
 

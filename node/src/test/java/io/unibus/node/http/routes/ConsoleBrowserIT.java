@@ -1,0 +1,46 @@
+package io.unibus.node.http.routes;
+
+import io.unibus.client.BrowserScript;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.node.TestNode;
+import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.CreateRoomRequest;
+import io.unibus.protocol.Subject;
+import io.unibus.protocol.UserRole;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console of one node in Chromium. The assertions are in {@code src/test/browser/console.mjs}. */
+@Tag("long")
+class ConsoleBrowserIT {
+    @Test
+    void consoleShowsItsNodeToItsOwnOriginUntilTheNodeIsLost(@TempDir Path directory) throws Exception {
+        BrowserScript script = BrowserScript.install(Path.of("src", "test", "browser", "console.mjs"));
+        Identity alice = Identity.generate(new SecureRandom());
+        try (TestNode node = TestNode.start(directory.resolve("data"), Map.of(NodeOption.BUS_AUTH, "enforce"))) {
+            node.addUser(alice, "alice", UserRole.ADMIN);
+            try (UnibusClient client = UnibusClient.builder(node.http())
+                    .identity(alice)
+                    .stateless()
+                    .connect()) {
+                for (int number = 0; number < 25; number++) {
+                    createRoom(client, "team.%02d".formatted(number));
+                }
+                script.on("create a room", () -> createRoom(client, "team.00-new"))
+                        .on("stop the node", node::close)
+                        .run(node.http().toString());
+            }
+        }
+    }
+
+    private static void createRoom(UnibusClient client, String subject) {
+        client.controlPlane()
+                .createRoom(CreateRoomRequest.unencrypted(Optional.empty(), Optional.of(new Subject(subject))));
+    }
+}
