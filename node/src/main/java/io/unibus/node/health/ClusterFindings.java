@@ -67,7 +67,11 @@ final class ClusterFindings {
                     .filter(bucket -> !bucket.quorum())
                     .map(bucket -> bucket.bucket().bucketName())
                     .toList();
-            text = "Too few replicas take part in " + Sentences.buckets(lost) + ".";
+            return Finding.critical(
+                    Kind.QUORUM,
+                    "Too few replicas take part in " + Sentences.buckets(lost) + ".",
+                    "After the loss of a node, the others need some seconds to elect new leaders. If it lasts, start the"
+                            + " missing nodes with their data directories, or repair the network between them.");
         }
         return Finding.critical(
                 Kind.QUORUM,

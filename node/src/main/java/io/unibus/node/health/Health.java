@@ -53,7 +53,10 @@ public record Health(Verdict verdict, String summary, List<Finding> problems) {
         cluster.ifPresent(facts -> problems.addAll(ClusterFindings.of(facts, histories, hasQuorum)));
         problems.addAll(ofHost);
         if (!hasQuorum) {
-            return new Health(Verdict.NO_QUORUM, "Every decision is denied until more nodes are back.", problems);
+            return new Health(
+                    Verdict.NO_QUORUM,
+                    "The cluster refuses requests for rooms and users until most of its nodes agree again.",
+                    problems);
         }
         if (!isReady) {
             return new Health(Verdict.NOT_READY, "This node cannot serve now.", problems);

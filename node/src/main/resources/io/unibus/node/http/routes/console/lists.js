@@ -3,7 +3,7 @@
 /** @import { Content, Row, Table } from './tables.js' */
 import { byId, html, show, state } from './dom.js';
 import { number } from './format.js';
-import { poll } from './poll.js';
+import { NO_QUORUM, poll } from './poll.js';
 import { TABLES } from './tables.js';
 
 const PAGE_SIZE = 20;
@@ -126,17 +126,21 @@ export class Lists {
   }
 
   /** @param {Failure} failure */
-  #failed({ detail }) {
+  #failed({ code, detail }) {
     const rows = this.#content?.rows ?? [];
     const lead = rows.length > 0 ? 'This list may be out of date.' : 'This list cannot be read now.';
-    show(byId('list'), note(`${lead} ${detail}`), rows.length > 0 && this.#rows(rows));
+    const why = code === NO_QUORUM ? 'The cluster has no quorum.' : detail;
+    show(byId('list'), note(`${lead} ${why}`), rows.length > 0 && this.#rows(rows, 'stale'));
     if (rows.length === 0) {
       show(byId('range'));
     }
   }
 
-  /** @param {Row[]} rows */
-  #rows(rows) {
+  /**
+   * @param {Row[]} rows
+   * @param {string} [look] the class of the table
+   */
+  #rows(rows, look) {
     const { columns } = this.#table;
     /** @param {Row} row */
     const line = ({ key, cells }) =>
@@ -147,7 +151,7 @@ export class Lists {
       );
     return html(
       'table',
-      {},
+      { class: look },
       html('thead', {}, html('tr', {}, ...columns.map((column) => html('th', { scope: 'col' }, column)))),
       html('tbody', {}, ...rows.map(line)),
     );

@@ -4,7 +4,9 @@ import { credentials } from './link.js';
 
 const LIMIT_SECONDS = 12;
 
-/** @typedef {{status: number, detail: string}} Failure the status is 0 if nothing answered */
+export const NO_QUORUM = 'quorum-unconfirmed';
+
+/** @typedef {{status: number, code?: string, detail: string}} Failure the status is 0 if nothing answered */
 
 /**
  * @template T
@@ -19,8 +21,8 @@ async function get(path, cancelled) {
     if (response.ok) {
       return { answer: await response.json() };
     }
-    const problem = await response.json().catch(() => ({}));
-    return { failure: { status: response.status, detail: problem.detail ?? `The answer has the status ${response.status}.` } };
+    const { code, detail = `The answer has the status ${response.status}.` } = await response.json().catch(() => ({}));
+    return { failure: { status: response.status, code, detail } };
   } catch {
     return { failure: { status: 0, detail: 'The node does not answer.' } };
   }

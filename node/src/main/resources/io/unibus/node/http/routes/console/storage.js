@@ -29,7 +29,7 @@ function replicaTable(cluster, histories) {
   /** @type {(title: Node | string, ...cells: Element[]) => Element} */
   const row = (title, ...cells) => html('tr', {}, html('th', { scope: 'row' }, title), ...cells);
   /** @type {(content: Element) => Element} */
-  const across = (content) => html('td', { colspan: names.length }, content);
+  const across = (content) => html('td', { colspan: names.length, class: 'across' }, content);
   /** @type {(group: Group) => Element[]} */
   const cells = (group) =>
     group.quorum ? names.map((name) => html('td', {}, replica(group, name))) : [across(state('critical', 'no quorum'))];
@@ -43,7 +43,7 @@ function replicaTable(cluster, histories) {
       {},
       ...cluster.buckets.map((bucket) => row(bucket.name.replace(/^UNIBUS_/, ''), ...cells(bucket))),
       row('histories', across(historiesState(histories))),
-      ...worst.map((history) => row(html('code', { title: `Room ${history.room}` }, `…${history.room.slice(-6)}`), ...cells(history))),
+      ...worst.map((history) => row(html('small', { title: history.room }, `of room ${shortened(history.room, 9)}`), ...cells(history))),
     ),
   );
   return html('div', { class: 'replicas' }, table);

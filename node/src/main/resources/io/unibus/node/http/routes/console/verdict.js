@@ -4,6 +4,7 @@
 /** @import { Problem, Status } from './status.js' */
 import { html, quiet, sign } from './dom.js';
 import { moment } from './format.js';
+import { NO_QUORUM } from './poll.js';
 
 /** @typedef {{tone: Tone, title: string, summary: string, problems: Problem[], tolerance?: number}} Verdict */
 
@@ -26,14 +27,28 @@ export function verdictOf({ health, ready, cluster }) {
 }
 
 /** @type {(failure: Failure, last?: {name: string, at: number}) => Verdict} */
-export function verdictOfFailure({ status, detail }, last) {
-  const refused = status === 401 || status === 403;
-  const advice = 'Check that the node runs, and unibus console if you use it, or open the console of another node.';
+export function verdictOfFailure(failure, last) {
+  const { title, text = failure.detail, advice } = explain(failure, last?.name ?? 'the node');
   return {
     tone: 'critical',
-    title: refused ? 'Access refused' : `Lost contact with ${last?.name ?? 'the node'}`,
+    title,
     summary: `${last ? `What you see below is from ${moment(last.at)}. ` : ''}This page keeps trying.`,
-    problems: [{ severity: 'critical', kind: 'page', text: detail, advice: refused ? undefined : advice }],
+    problems: [{ severity: 'critical', kind: 'page', text, advice }],
+  };
+}
+
+/** @type {(failure: Failure, node: string) => {title: string, text?: string, advice?: string}} */
+function explain({ status, code }, node) {
+  if (code === NO_QUORUM) {
+    const text = 'Without a quorum no node can tell who is an admin.';
+    return { title: 'No quorum', text, advice: 'Open the console on the host of a node, or run there: unibus status' };
+  }
+  if (status === 401 || status === 403) {
+    return { title: 'Access refused' };
+  }
+  return {
+    title: `Lost contact with ${node}`,
+    advice: 'Open the console of another node. If this command gave you the page, check that it runs: unibus console',
   };
 }
 
@@ -54,9 +69,10 @@ export function verdictCard({ tone, title, summary, problems, tolerance }) {
   );
 }
 
-/** @param {Problem} problem */
-function problemLine({ severity, text, advice }) {
-  return html('li', {}, sign(severity), html('b', {}, `${text} `), advice && html('span', {}, ...withCommand(advice)));
+/** @type {(problem: Problem, index: number, all: Problem[]) => Element} */
+function problemLine({ severity, text, advice }, index, all) {
+  const words = advice && (advice === all[index - 1]?.advice ? [quiet('As above.')] : withCommand(advice));
+  return html('li', {}, sign(severity), html('b', {}, `${text} `), words && html('span', {}, ...words));
 }
 
 /**
