@@ -52,6 +52,8 @@
     <!-- Failsafe does not look at -DskipTests by itself. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <!-- False in the libraries that bin/dist publishes. -->
+    <unpublished>true</unpublished>
     <!-- Set by the profile "coverage". -->
     <coverage.jvm.arguments/>
     <!-- sqlite-jdbc loads native code: JDK 24 and newer warn without it, JDK 17 accepts it. -->
@@ -711,13 +713,18 @@
       </build>
     </profile>
     <profile>
-      <!-- What is published beside the jars: sources, Javadoc, and a list of everything that is inside (SBOM). -->
+      <!-- For bin/dist: sources and Javadoc of the libraries, and in the module "node" the SBOM. -->
       <id>release</id>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
+            <configuration>
+              <skipSource>${unpublished}</skipSource>
+              <!-- The binary of nats-server is no source. -->
+              <excludeResources>true</excludeResources>
+            </configuration>
             <executions>
               <execution>
                 <id>sources</id>
@@ -731,6 +738,7 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
+              <skip>${unpublished}</skip>
               <doclint>none</doclint>
               <quiet>true</quiet>
             </configuration>
@@ -739,22 +747,6 @@
                 <id>javadoc</id>
                 <goals>
                   <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <configuration>
-              <outputFormat>json</outputFormat>
-            </configuration>
-            <executions>
-              <execution>
-                <id>sbom</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>makeBom</goal>
                 </goals>
               </execution>
             </executions>

@@ -11,6 +11,10 @@
   <name>unibus client</name>
   <description>The peers' library: identity, rooms and sealed room keys.</description>
 
+  <properties>
+    <unpublished>false</unpublished>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.unibus</groupId>

@@ -12,6 +12,7 @@
   <description>The bundled nats-server: built into the jar, run and supervised as a child process.</description>
 
   <properties>
+    <unpublished>false</unpublished>
     <!-- A nats-server of one's own: -Dnats-server.binary=/path. dev/fetch-nats-server lists the other sources. -->
     <nats-server.binary/>
     <nats-server.releases>https://github.com/nats-io/nats-server/releases/download</nats-server.releases>

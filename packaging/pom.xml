@@ -153,25 +153,19 @@
                   </mapper>
                 </data>
                 <data>
-                  <type>files</type>
-                  <paths>
-                    <path>${project.basedir}/../LICENSE</path>
-                    <path>${project.basedir}/../NOTICE</path>
-                    <path>${project.basedir}/../CHANGELOG.md</path>
-                    <path>${project.basedir}/../docs/configuration.md</path>
-                    <path>${project.basedir}/../docs/install.md</path>
-                    <path>${project.basedir}/../docs/cluster.md</path>
-                    <path>${project.basedir}/../docs/backup.md</path>
-                    <path>${project.basedir}/../docs/histories.md</path>
-                    <path>${project.basedir}/../docs/monitoring.md</path>
-                    <path>${project.basedir}/../docs/troubleshooting.md</path>
-                    <path>${project.basedir}/../docs/tls.md</path>
-                    <path>${project.basedir}/../docs/limits.md</path>
-                    <path>${project.basedir}/../docs/compatibility.md</path>
-                    <path>${project.basedir}/../docs/security.md</path>
-                    <path>${project.basedir}/../docs/operations/alerts.yaml</path>
-                  </paths>
-                  <dst>/usr/share/doc/unibus</dst>
+                  <!-- The manual: the rest of the tarball. -->
+                  <type>archive</type>
+                  <src>${project.build.directory}/unibus-${project.version}.tar.gz</src>
+                  <excludes>*/bin/**,*/etc/**,*/install.sh,*/lib/**,*/man/**,*/share/**,*/systemd/**</excludes>
+                  <mapper>
+                    <type>perm</type>
+                    <strip>1</strip>
+                    <prefix>/usr/share/doc/unibus</prefix>
+                    <user>root</user>
+                    <group>root</group>
+                    <uid>0</uid>
+                    <gid>0</gid>
+                  </mapper>
                 </data>
               </dataSet>
             </configuration>

@@ -11,6 +11,10 @@
   <name>unibus protocol</name>
   <description>What nodes and peers speak: identifiers, wire records, the chain of a room and frames. No I/O.</description>
 
+  <properties>
+    <unpublished>false</unpublished>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

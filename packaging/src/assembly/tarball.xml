@@ -15,17 +15,22 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <source>../bin/unibus-cluster</source>
+      <outputDirectory>bin</outputDirectory>
+      <fileMode>0755</fileMode>
+    </file>
+    <file>
       <source>src/tarball/install.sh</source>
       <fileMode>0755</fileMode>
     </file>
     <file>
-      <source>target/completion/unibus</source>
+      <source>${project.build.directory}/completion/unibus</source>
       <outputDirectory>share/bash-completion/completions</outputDirectory>
     </file>
   </files>
   <fileSets>
     <fileSet>
-      <directory>target/man</directory>
+      <directory>${project.build.directory}/man</directory>
       <outputDirectory>man</outputDirectory>
     </fileSet>
     <fileSet>
@@ -36,23 +41,32 @@
       <directory>src/config</directory>
       <outputDirectory>etc</outputDirectory>
     </fileSet>
+    <!-- The manual and all that it links to, at the paths of the source tree. The Debian package takes it from here. -->
     <fileSet>
       <directory>..</directory>
       <outputDirectory>.</outputDirectory>
-      <includes>
-        <include>LICENSE</include>
-        <include>NOTICE</include>
-        <include>CHANGELOG.md</include>
-      </includes>
-    </fileSet>
-    <fileSet>
-      <directory>../docs</directory>
-      <outputDirectory>docs</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
       <includes>
         <include>*.md</include>
-        <include>openapi.yaml</include>
-        <include>operations/alerts.yaml</include>
+        <include>LICENSE</include>
+        <include>NOTICE</include>
+        <include>docs/**</include>
+        <include>client/examples/**</include>
+        <include>client/src/test/interop/**</include>
+        <include>client/src/test/resources/**/*-vectors.json</include>
+        <include>embedded-nats/README.md</include>
+        <include>gateway/PROTOCOL.md</include>
+        <include>protocol/src/test/resources/**/*-vectors.json</include>
+        <include>sdk/*/README.md</include>
+        <include>sdk/*/examples/*</include>
       </includes>
+      <excludes>
+        <exclude>**/node_modules/**</exclude>
+        <exclude>**/__pycache__/**</exclude>
+        <exclude>**/*.seed</exclude>
+        <exclude>**/*.seed.state/**</exclude>
+      </excludes>
     </fileSet>
   </fileSets>
 </assembly>

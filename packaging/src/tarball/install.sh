@@ -1,28 +1,59 @@
 #!/bin/sh
 # Installs unibus as a service, or puts the version beside this file in the place of an earlier one and restarts the node.
+# With --prefix DIR, such as ~/.local, it installs only the command, its man pages and its completion, below DIR.
 set -eu
-if [ "$(id -u)" != 0 ]; then
-    echo "install.sh: run this as root" >&2
-    exit 1
-fi
-if [ -e /usr/lib/systemd/system/unibus.service ]; then
-    echo "install.sh: the Debian package is installed here: install its new version, or remove it first" >&2
-    exit 1
-fi
-cd "$(dirname "$0")"
-install -D -t /usr/lib/unibus/bin bin/unibus
-install -D -m 644 -t /usr/lib/unibus/lib lib/unibus.jar
-install -D -m 644 -t /usr/local/share/man/man1 man/man1/*
-install -D -m 644 -t /usr/share/bash-completion/completions share/bash-completion/completions/unibus
-ln -sfn /usr/lib/unibus/bin/unibus /usr/bin/unibus
-install -D -m 644 systemd/unibus.sysusers /etc/sysusers.d/unibus.conf
-install -D -m 644 systemd/unibus.service /etc/systemd/system/unibus.service
-[ -d /etc/unibus ] || install -d -m 755 /etc/unibus
-systemd-sysusers unibus.conf
-if [ -d /run/systemd/system ]; then
-    systemctl daemon-reload
-    systemctl try-restart unibus.service || echo "unibus did not start again: see journalctl -u unibus" >&2
-fi
-if [ ! -e /etc/unibus/node.properties ]; then
-    echo "Installed. Next: \`unibus init --host ADDRESS\` writes the settings of this host, and prints the next commands."
+
+fail() {
+    echo "install.sh: $1" >&2
+    exit "$2"
+}
+
+# Arguments: the prefix, and the directory of man pages.
+install_command() {
+    install -D -t "$1/lib/unibus/bin" "$here/bin/unibus"
+    install -D -m 644 -t "$1/lib/unibus/lib" "$here/lib/unibus.jar"
+    install -D -m 644 -t "$2/man1" "$here"/man/man1/*
+    install -D -m 644 -t "$1/share/bash-completion/completions" "$here/share/bash-completion/completions/unibus"
+    [ -d "$1/bin" ] || install -d "$1/bin"
+    ln -sfn "$1/lib/unibus/bin/unibus" "$1/bin/unibus"
+}
+
+refuse_beside_package() {
+    if [ -e /usr/lib/systemd/system/unibus.service ]; then
+        fail "the Debian package is installed here: install its new version, or remove it first" 1
+    fi
+}
+
+install_below() {
+    { mkdir -p -- "$1" && [ -w "$1" ]; } || fail "this user may not write to $1: name another prefix, such as ~/.local" 1
+    prefix=$(readlink -f -- "$1")
+    if [ "$prefix" = /usr ]; then refuse_beside_package; fi
+    install_command "$prefix" "$prefix/share/man"
+    echo "Installed $prefix/bin/unibus, without a service. Next: \`unibus node\`, with $prefix/bin on the PATH."
+}
+
+install_service() {
+    [ "$(id -u)" = 0 ] || fail "run this as root, or install only the command: install.sh --prefix ~/.local" 1
+    refuse_beside_package
+    install_command /usr /usr/local/share/man
+    install -D -m 644 "$here/systemd/unibus.sysusers" /etc/sysusers.d/unibus.conf
+    install -D -m 644 "$here/systemd/unibus.service" /etc/systemd/system/unibus.service
+    [ -d /etc/unibus ] || install -d -m 755 /etc/unibus
+    systemd-sysusers unibus.conf
+    if [ -d /run/systemd/system ]; then
+        systemctl daemon-reload
+        systemctl try-restart unibus.service || echo "unibus did not start again: see journalctl -u unibus" >&2
+    fi
+    if [ ! -e /etc/unibus/node.properties ]; then
+        echo "Installed. Next: \`unibus init --host ADDRESS\` writes the settings of this host, and prints the next commands."
+    fi
+}
+
+here=$(dirname "$(readlink -f "$0")")
+if [ $# = 0 ]; then
+    install_service
+elif [ $# = 2 ] && [ "$1" = --prefix ] && [ -n "$2" ]; then
+    install_below "$2"
+else
+    fail "usage: install.sh [--prefix DIR]" 2
 fi
