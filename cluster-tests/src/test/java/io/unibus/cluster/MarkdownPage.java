@@ -1,6 +1,7 @@
 package io.unibus.cluster;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,9 +15,34 @@ record MarkdownPage(Path file, String prose) {
     private static final Pattern HEADING = Pattern.compile("^#{1,6} (.*)$", Pattern.MULTILINE);
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern SCHEME = Pattern.compile("^[a-z]+:");
+    private static final Pattern NOT_SOURCE = Pattern.compile("\\..*|target|dist|node_modules|unibus-data");
 
     static MarkdownPage read(Path file) throws IOException {
         return new MarkdownPage(file, CODE_BLOCK.matcher(Files.readString(file)).replaceAll(""));
+    }
+
+    static List<Path> pagesIn(Path directory) throws IOException {
+        List<Path> pages = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+            for (Path entry : entries) {
+                String name = entry.getFileName().toString();
+                if (name.endsWith(".md")) {
+                    pages.add(entry);
+                } else if (Files.isDirectory(entry) && !NOT_SOURCE.matcher(name).matches()) {
+                    pages.addAll(pagesIn(entry));
+                }
+            }
+        }
+        return pages;
+    }
+
+    /** Returns the dead links of all pages below a directory, each after the name of its page. */
+    static List<String> deadLinksBelow(Path top) throws IOException {
+        List<String> dead = new ArrayList<>();
+        for (Path page : pagesIn(top)) {
+            read(page).deadLinks().forEach(link -> dead.add(top.relativize(page) + ": " + link));
+        }
+        return dead;
     }
 
     /** Returns the relative links whose file or heading does not exist. */

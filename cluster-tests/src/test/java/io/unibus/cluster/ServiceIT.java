@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,8 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  */
 @Tag("long")
 final class ServiceIT {
-    private static final Path PACKAGES = Unibus.root().resolve("packaging/target");
-
     /** The commands that an operator types on a new host, and the faults that the service must bear. */
     private static final String OPERATOR = """
             set -eux
@@ -87,7 +84,7 @@ final class ServiceIT {
         String problem = Command.problemOf(List.of("unshare", "--mount", "systemd-nspawn", "--version"));
         Assumptions.assumeTrue(problem.isEmpty(), "this machine boots no containers: " + problem);
         Path host = Files.createDirectory(scenario.directory("host"));
-        Files.copy(debianPackage(), host.resolve("unibus.deb"));
+        Files.copy(BuiltPackages.debianPackage(), host.resolve("unibus.deb"));
         Files.writeString(host.resolve("operator.sh"), OPERATOR);
         Files.writeString(host.resolve("operator.service"), UNIT);
 
@@ -96,23 +93,5 @@ final class ServiceIT {
         Path log = host.resolve("written/operator.log");
         Assumptions.assumeTrue(Files.exists(log), "this machine boots no containers: " + end);
         assertThat(end).as(Files.readString(log)).doesNotContain("exit code");
-    }
-
-    /**
-     * Returns the package of this build. Skips the test without one: an edit loop may leave out the module that makes
-     * it.
-     */
-    private static Path debianPackage() throws IOException {
-        try (Stream<Path> files = Files.exists(PACKAGES) ? Files.list(PACKAGES) : Stream.empty()) {
-            List<Path> current = files.filter(file -> file.toString().endsWith(".deb"))
-                    .filter(file -> isNewer(file, Unibus.jar()))
-                    .toList();
-            Assumptions.assumeTrue(current.size() == 1, "the Debian package was not built with this jar");
-            return current.get(0);
-        }
-    }
-
-    private static boolean isNewer(Path file, Path other) {
-        return file.toFile().lastModified() >= other.toFile().lastModified();
     }
 }
