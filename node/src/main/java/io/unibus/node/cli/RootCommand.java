@@ -122,7 +122,9 @@ final class RootCommand extends BaseCommand {
 
     /** Returns the command line with all commands. */
     static CommandLine commandLine() {
-        return commandLine(COMMANDS);
+        CommandLine unibus = commandLine(COMMANDS);
+        CommandOverview.addTo(unibus);
+        return unibus;
     }
 
     /**
@@ -135,7 +137,7 @@ final class RootCommand extends BaseCommand {
                 .filter(command -> args.length > 0 && nameOf(command).equals(args[0]))
                 .filter(command -> command != HelpCommand.class && command != CompletionCommand.class)
                 .toList();
-        return commandLine(named.isEmpty() ? COMMANDS : named);
+        return named.isEmpty() ? commandLine() : commandLine(named);
     }
 
     private static String nameOf(Class<?> command) {
