@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -28,6 +29,8 @@ final class ChatFailoverIT {
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
+
+    private final List<Process> chats = new ArrayList<>();
 
     @Test
     void nothingIsMissingOrTwice() throws Exception {
@@ -45,9 +48,12 @@ final class ChatFailoverIT {
                     .invite(bob.endpoint(), "Bob");
         }
 
-        String output = script.on("kill their node", victim::killHost).run(chat("alice", victim), chat("bob", victim));
-
-        assertThat(output).contains("both see the same");
+        try {
+            assertThat(script.on("kill their node", victim::killHost).run(chat("alice", victim), chat("bob", victim)))
+                    .contains("both see the same");
+        } finally {
+            chats.forEach(Process::destroyForcibly);
+        }
     }
 
     /** Starts {@code unibus chat}, and returns its link. */
@@ -57,7 +63,7 @@ final class ChatFailoverIT {
                 .builder(List.of("chat", "team", "--url", node.url().toString(), "--identity", seed))
                 .redirectError(scenario.directory(person + ".err").toFile())
                 .start();
-        scenario.closeAfterwards(() -> chat.destroyForcibly().waitFor());
+        chats.add(chat);
         String link = chat.inputReader(StandardCharsets.UTF_8).readLine();
         assertThat(link).startsWith("http://");
         return link;
