@@ -1,24 +1,19 @@
 package io.unibus.gateway.chat;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.unibus.gateway.Gateway;
-import io.unibus.gateway.json.Json;
-import io.unibus.gateway.loopback.BearerToken;
 import io.unibus.gateway.loopback.Exchange;
 import io.unibus.gateway.loopback.HttpProblem;
 import io.unibus.gateway.loopback.LoopbackServer;
+import io.unibus.gateway.loopback.OneTimeLink;
 import java.io.IOException;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Serves the room page, and a gateway to it. Thread-safe.
  *
- * <p>The page trades the token of its link, once, for the key that all further requests need. It keeps that in the
- * storage of its origin, since a cookie would go to every port of this machine. Each tab reads one {@link PageFeed}.
+ * <p>A {@link OneTimeLink} admits the browser. Each tab reads one {@link PageFeed}.
  */
 public final class ChatServer implements LoopbackServer.Handler {
     /** The limits of the server that this handler needs. */
@@ -31,9 +26,7 @@ public final class ChatServer implements LoopbackServer.Handler {
 
     private final Gateway gateway;
     private final EventJournal journal;
-    private final String token = BearerToken.random();
-    private final String key = BearerToken.random();
-    private final AtomicBoolean isTokenUsed = new AtomicBoolean();
+    private final OneTimeLink link = new OneTimeLink("unibus chat");
     private final Deque<PageFeed> feeds = new ConcurrentLinkedDeque<>();
 
     /** @param journal gets the events of that gateway */
@@ -44,43 +37,24 @@ public final class ChatServer implements LoopbackServer.Handler {
 
     /** Returns the link that works once. Its secret is in the fragment, which browsers do not send. */
     public String link(String serverUrl, Optional<String> roomId) {
-        return serverUrl + "/#token=" + token + roomId.map(id -> "&room=" + id).orElse("");
+        return link.to(serverUrl) + roomId.map(id -> "&room=" + id).orElse("");
     }
 
     @Override
     public void handle(Exchange exchange) throws IOException, InterruptedException {
         PageFiles.protect(exchange);
         String route = exchange.method() + " " + exchange.path();
-        if (route.equals("POST /api/login")) {
-            logIn(exchange);
+        if (route.equals(OneTimeLink.LOGIN)) {
+            link.logIn(exchange);
         } else if (route.equals("GET " + FEED)) {
-            require(key, exchange);
+            link.check(exchange);
             feed(exchange);
         } else if (route.equals("POST " + FEED)) {
-            require(key, exchange);
+            link.check(exchange);
             request(exchange);
         } else {
             PageFiles.serve(exchange);
         }
-    }
-
-    private static void require(String secret, Exchange exchange) {
-        try {
-            new BearerToken(secret).check(exchange);
-        } catch (HttpProblem wrong) {
-            throw new HttpProblem(401, "unauthorized", "Open the link that `unibus chat` has printed.");
-        }
-    }
-
-    private void logIn(Exchange exchange) throws IOException {
-        require(token, exchange);
-        if (isTokenUsed.getAndSet(true)) {
-            throw new HttpProblem(401, "link-used", "The link has been used: start `unibus chat` again.");
-        }
-        exchange.respond(
-                200,
-                "application/json",
-                Json.object().with("key", key).toString().getBytes(UTF_8));
     }
 
     private void feed(Exchange exchange) throws IOException, InterruptedException {
