@@ -8,7 +8,6 @@ import io.unibus.node.cli.options.PeerCommand;
 import io.unibus.node.cli.terminal.ConfirmationPrompt;
 import io.unibus.protocol.JsonObject;
 import java.time.Duration;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -20,13 +19,6 @@ import picocli.CommandLine.Parameters;
         subcommands = {ClusterCommand.Remove.class, SafeToStopCommand.class},
         footer = {"", "Example:", "  unibus cluster remove --identity admin.seed node3"})
 public final class ClusterCommand extends BaseCommand {
-    static void requireNodeName(CommandLine command, String name) {
-        if (!name.matches("(id:)?[A-Za-z0-9_-]+")) {
-            throw new CommandLine.ParameterException(
-                    command, "a node's name has letters, digits, - and _; `unibus status` shows them");
-        }
-    }
-
     @Command(
             name = "remove",
             description = {
@@ -54,7 +46,7 @@ public final class ClusterCommand extends BaseCommand {
 
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
-            requireNodeName(spec.commandLine(), name);
+            SafeToStopCommand.requireNodeName(spec.commandLine(), name);
             confirmation.require(
                     spec.commandLine().getErr(),
                     "Remove node " + name + " from the cluster for good? The others take over its replicas, and"

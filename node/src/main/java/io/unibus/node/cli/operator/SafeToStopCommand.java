@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,12 +73,19 @@ final class SafeToStopCommand extends BaseCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (name != null) {
-            ClusterCommand.requireNodeName(spec.commandLine(), name);
+            requireNodeName(spec.commandLine(), name);
         }
         Function<String, byte[]> requests = requests();
         StopVerdict verdict = await(requests, name != null ? name : ownName(requests));
         json.print(out(), verdict::writeFields, () -> print(verdict, out()));
         return (verdict.isSafe() ? ExitCode.OK : ExitCode.TRY_AGAIN).code();
+    }
+
+    static void requireNodeName(CommandLine command, String name) {
+        if (!name.matches("(id:)?[A-Za-z0-9_-]+")) {
+            throw new ParameterException(
+                    command, "a node's name has letters, digits, - and _; `unibus status` shows them");
+        }
     }
 
     /** Returns a function that gets a path, as an admin or from the node's host. */
