@@ -283,6 +283,7 @@ final class EnforcedRoutesIT {
                         .replace("{room}", room)
                         .replace("{endpoint}", endpoint)
                         .replace("{invitation}", key.id().value())
+                        .replace("{file}", "main.js")
                         .replace("{node}", "n3"),
                 body);
         request.host = NAME;
