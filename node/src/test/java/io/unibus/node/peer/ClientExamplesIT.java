@@ -11,6 +11,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -80,6 +81,29 @@ final class ClientExamplesIT {
 
         assertThat(publisher.await().lines()).containsExactly("stored by a quorum", "stored by a quorum");
         bot.end();
+    }
+
+    @Test
+    @Tag("long")
+    void theBotOfTheReadmeAnswersACall() throws Exception {
+        var unused = user("bob");
+        Path seed = directory.resolve("bob.seed");
+        Path profile = directory.resolve("bob");
+        Profile.create(profile, Identity.load(seed), List.of(node.http()), List.of());
+        try (UnibusClient bob = UnibusClient.connect(node.http(), seed)) {
+            BusRoom room = bob.createRoom(Optional.of(new Subject("team.chat")), RoomPolicy.DEFAULT);
+            CountDownLatch serves = new CountDownLatch(1);
+            room.onPresence(event -> {
+                if (!event.instance().services().isEmpty()) {
+                    serves.countDown();
+                }
+            });
+            Example bot = example("AnswerBot", Map.of("UNIBUS_PROFILE", profile.toString()), List.of());
+            assertThat(serves.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+
+            assertThat(room.request("ask", "Why?").text()).isEqualTo("You asked: Why?");
+            bot.end();
+        }
     }
 
     @Test
