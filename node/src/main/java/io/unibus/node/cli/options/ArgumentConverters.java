@@ -89,7 +89,7 @@ public final class ArgumentConverters {
                     ? Duration.ofSeconds(Long.parseLong(text))
                     : parseAge(text, "a time like 30s, 5m or 1h");
             if (timeout.isZero()) {
-                throw new TypeConversionException("it must be at least 1s; leave it out for no limit");
+                throw new TypeConversionException("it must be at least 1s; leave it out for the default");
             }
             return timeout;
         }
