@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class CachedReading<T> {
     private static final int REST_PER_READING = 20;
 
+    /** Keeps one slow reading, such as during an election, from hiding changes for long. */
+    private static final Duration MOST_REST = Duration.ofSeconds(10);
+
     private final Supplier<T> source;
     private final long mostAge;
     private final LongSupplier nanoTime;
@@ -49,7 +52,7 @@ final class CachedReading<T> {
         hasChanged.set(false);
         T fresh = source.get();
         readAt = nanoTime.getAsLong();
-        rest = (readAt - now) * REST_PER_READING;
+        rest = Math.min((readAt - now) * REST_PER_READING, MOST_REST.toNanos());
         kept = new SoftReference<>(fresh);
         return fresh;
     }

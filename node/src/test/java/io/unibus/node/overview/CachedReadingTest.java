@@ -44,6 +44,16 @@ final class CachedReadingTest {
     }
 
     @Test
+    void slowReadingHidesAChangeForTenSecondsAtMost() {
+        long second = Duration.ofSeconds(1).toNanos();
+        CachedReading<Long> slow = new CachedReading<>(() -> now += 2 * second, Duration.ofMinutes(1), () -> now);
+        long first = slow.get();
+        slow.changed();
+        now += 10 * second;
+        assertThat(slow.get()).isGreaterThan(first);
+    }
+
+    @Test
     void changeIsNotForgottenWhenReadingFails() {
         cached.get();
         cached.changed();
