@@ -101,11 +101,7 @@ function callRow(room, call) {
   row.ariaBusy = String(isRunning);
   fill(head, call.state, () => [
     el('code', 'name', service.name),
-    el(
-      'span',
-      'hint',
-      ...(service.takes_jobs ? ['a job'] : ['of ', el('bdi', '', room.nameOf(endpoint)), ' · private']),
-    ),
+    el('span', 'hint', ...(service.takes_jobs ? ['a job'] : ['of ', el('bdi', '', room.nameOf(endpoint)), ' · private'])),
     el('span', 'state', CALLS[call.state]),
     isRunning && button('', service.takes_jobs ? 'Stop waiting' : 'Stop', () => call.stop.abort()),
   ]);
