@@ -26,6 +26,7 @@ async function showsVerdictAndLists(page) {
   await tab(page, 'Users');
   await page.getByRole('row', { name: 'alice admin active' }).waitFor();
   await tab(page, 'Audit log');
+  await page.getByRole('searchbox').fill('asked'); // the newest lines may all be the store's, which are written in batches
   await page
     .getByRole('row', { name: /room created team\.\d\d alice/ })
     .first()
