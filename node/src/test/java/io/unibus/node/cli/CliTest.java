@@ -218,6 +218,33 @@ class CliTest {
     }
 
     @Test
+    void statusKeepsTheReleasedLinesBelowItsVerdict() throws IOException {
+        byte[] status = """
+                {"ready":false,"checks":{"nats":"it restarts"},"bus_auth":"off","nats":{"address":"n:4222"},
+                 "health":{"verdict":"not-ready","summary":"This node cannot serve now.","problems":[]},
+                 "node":{"name":"n","version":"0.2.0","started_at":"2020-01-01T00:00:00Z"},
+                 "store":{"kind":"kv","replicas":3},
+                 "cluster":{"name":"c","quorum":true,"failure_tolerance":1,"nodes":[],"buckets":[]}}
+                """.getBytes(StandardCharsets.UTF_8);
+        HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        node.createContext("/", exchange -> {
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
+            exchange.sendResponseHeaders(200, status.length);
+            exchange.getResponseBody().write(status);
+            exchange.close();
+        });
+        node.start();
+        try {
+            String url = "http://127.0.0.1:" + node.getAddress().getPort();
+            assertThat(run("status", "--url", url).out().lines())
+                    .startsWith("NOT READY: This node cannot serve now.")
+                    .contains("not ok: nats: it restarts", "Cluster c: works, and survives the loss of 1 more node");
+        } finally {
+            node.stop(0);
+        }
+    }
+
+    @Test
     void flagsAreATableOrJson() {
         assertThat(run("flags").out()).startsWith("FLAG").hasLineCount(4);
         assertThat(run("flags", "--json").array())

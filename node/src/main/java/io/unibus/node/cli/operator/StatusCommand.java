@@ -117,12 +117,10 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         printLocation(asked, status);
         status.object("tls").ifPresent(this::printCertificate);
         status.object("backup").ifPresent(this::printBackup);
-        if (status.object("health").isEmpty()) {
-            printFailures(status);
-        }
+        printFailures(status);
     }
 
-    /** Prints the problems of a node of unibus 0.0 or 0.1, which has no verdict. */
+    /** Prints the lines that begin with {@code not ok}, also below a verdict: scripts for 0.0 and 0.1 search for them. */
     private void printFailures(JsonObject status) {
         status.object("tls").stream()
                 .flatMap(tls -> tls.strings("problems").stream())
@@ -167,7 +165,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
 
     private void printCluster(JsonObject cluster) {
         out().println();
-        printLine("Cluster " + cluster.requiredString("name"));
+        printLine(headline(cluster));
         TextTable nodes = new TextTable("NODE", "SEEN", "VERSION", "BUS-AUTH", "HTTP", "STARTED");
         for (JsonObject node : cluster.objects("nodes")) {
             nodes.row(
@@ -204,7 +202,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
 
     /** Prints what a node of unibus 0.0 or 0.1 says of its cluster. */
     private static void printWithoutVerdict(JsonObject cluster, PrintWriter out) {
-        out.println(PrintableText.of("Cluster " + cluster.requiredString("name") + ": " + tolerance(cluster)));
+        out.println(PrintableText.of(headline(cluster)));
         cluster.strings("problems").forEach(problem -> out.println(PrintableText.of("  " + problem)));
     }
 
@@ -234,6 +232,11 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
                     width.time(denial.requiredInstant("last")));
         }
         width.print(table, out());
+    }
+
+    /** Returns the line that scripts for 0.0 and 0.1 wait for before they restart the next node. */
+    private static String headline(JsonObject cluster) {
+        return "Cluster " + cluster.requiredString("name") + ": " + tolerance(cluster);
     }
 
     private static String tolerance(JsonObject cluster) {
