@@ -1,11 +1,13 @@
 package io.unibus.node.cli.peer;
 
 import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.ProblemException;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import java.net.HttpURLConnection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,8 +53,17 @@ final class RoomUsage {
         if (policies.allMatch(policy -> policy.history().isEmpty())) {
             return NONE;
         }
+        byte[] answer;
+        try {
+            answer = client.request("GET", path + "?usage=true", new byte[0]);
+        } catch (ProblemException e) {
+            if (e.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
+                throw e;
+            }
+            return new RoomUsage(true, Map.of()); // the rooms are known, and worth showing
+        }
         Map<String, JsonObject> byRoom = new HashMap<>();
-        for (JsonObject room : parser.apply(client.request("GET", path + "?usage=true", new byte[0]))) {
+        for (JsonObject room : parser.apply(answer)) {
             room.object(FIELD).ifPresent(usage -> byRoom.put(room.requiredString("room_id"), usage));
         }
         return new RoomUsage(true, byRoom);
