@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -129,7 +130,9 @@ public final class ControlAccount implements AutoCloseable {
     }
 
     private static FatalException refused(String url, Path clusterKey, Throwable e) {
-        String reason = String.valueOf(rootOf(e).getMessage());
+        Throwable root = rootOf(e);
+        String reason =
+                Objects.requireNonNullElse(root.getMessage(), root.getClass().getSimpleName());
         if (e instanceof SSLException) {
             return new FatalException(
                     ExitCode.CONFIGURATION,
