@@ -1,28 +1,20 @@
 package io.unibus.node.bus;
 
 import io.nats.client.Connection;
-import io.unibus.embeddednats.AuthCallout;
-import io.unibus.embeddednats.ClientTls;
-import io.unibus.embeddednats.ClusterConfig;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.embeddednats.InstalledBinary;
 import io.unibus.embeddednats.LogLine;
-import io.unibus.embeddednats.MutualTls;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.NatsServer;
 import io.unibus.embeddednats.NatsServerException;
-import io.unibus.embeddednats.NatsUser;
 import io.unibus.embeddednats.ProbeLogin;
-import io.unibus.embeddednats.Secret;
 import io.unibus.embeddednats.ServerConfig;
 import io.unibus.embeddednats.ServerState;
 import io.unibus.embeddednats.StateListener;
-import io.unibus.node.bus.access.AllowlistLoginPolicy;
 import io.unibus.node.bus.access.EnforcedAccess;
 import io.unibus.node.bus.access.LoginObserver;
 import io.unibus.node.bus.access.SubscriptionObserver;
 import io.unibus.node.bus.keys.BusKeys;
-import io.unibus.node.bus.keys.ClusterAuthority;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.login.AuthCalloutResponder;
 import io.unibus.node.bus.login.AuthRequest;
@@ -45,9 +37,7 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
-import io.unibus.node.host.HostNames;
 import io.unibus.node.tls.NodeTls;
-import io.unibus.node.tls.TlsPair;
 import io.unibus.protocol.Endpoint;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreUnavailableException;
@@ -55,7 +45,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -88,11 +77,6 @@ public final class NodeBus implements AutoCloseable {
     /** The account that owns the histories of rooms. */
     public static final String HISTORY = BusAccounts.HISTORY;
 
-    /** Limits the subscriptions of one connection: each takes memory of every server of the cluster. */
-    private static final int MOST_SUBSCRIPTIONS = 10_000;
-
-    private static final String ROUTE_USER = "unibus-node";
-
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
     private static final Duration OWN_LOGIN_LIMIT = Duration.ofSeconds(15);
     private static final Duration SUSPEND_LIMIT = Duration.ofMillis(500);
@@ -113,6 +97,7 @@ public final class NodeBus implements AutoCloseable {
     private final RelayedConnections relayed = new RelayedConnections();
     private final PeerRoster roster;
     private final NodeTls tls;
+    private final ChildConfig childConfig;
     private final ClusterTroubles troubles;
     /** Present for a single node. */
     private final Optional<FullStoreRecovery> fullStore;
@@ -123,7 +108,6 @@ public final class NodeBus implements AutoCloseable {
 
     private volatile @Nullable Running running;
     private @Nullable RouteMeeting meeting;
-    private volatile Optional<ClusterAuthority.Leaf> routeCertificate = Optional.empty();
     private boolean closed;
 
     /**
@@ -171,6 +155,7 @@ public final class NodeBus implements AutoCloseable {
                 : Optional.of(new FullStoreRecovery(config.dataDir().resolve("jetstream"), nanoTime, this::restart));
         this.config = config;
         this.tls = tls;
+        this.childConfig = new ChildConfig(config, tls, random);
         this.random = random;
         this.clock = clock;
         this.listener = listener;
@@ -191,22 +176,15 @@ public final class NodeBus implements AutoCloseable {
      * @throws FatalException with advice for the operator
      */
     public RouteMeeting meet() {
-        NodeConfig.ClusterConfig cluster = config.cluster()
-                .orElseThrow(() -> new IllegalStateException("a node without a cluster has nobody to meet"));
         ClusterKey key = ClusterKey.loadExisting(config.clusterKey());
-        BusKeys sys = BusKeys.user(key, BusAccounts.SYS);
         BusKeys control = BusKeys.user(key, BusAccounts.CONTROL);
-        BusKeys history = BusKeys.user(key, BusAccounts.HISTORY);
-        ClusterAuthority.Leaf certificate = routeCertificate(key).orElseThrow();
-        ServerConfig.Builder server = ServerConfig.builder(config.name()).cluster(clusterOf(key, cluster, certificate));
-        BusAccounts.withoutStreams(sys, control, history).forEach(server::account);
-        server.link(BusAccounts.TO_HISTORIES);
+        ServerConfig server = childConfig.forMeeting(key);
         try {
             RouteMeeting begun = new RouteMeeting(
                     NatsServer.builder(
                                     NatsBinary.bundled()
                                             .installInto(config.dataDir().resolve("bin")),
-                                    server.systemAccount(BusAccounts.SYS).build(),
+                                    server,
                                     config.dataDir())
                             .probeLogin(ProbeLogin.nkey(control.publicKey(), control::signNonce))
                             .logListener(troubles)
@@ -217,23 +195,13 @@ public final class NodeBus implements AutoCloseable {
             begun.open(START_LIMIT, OWN_LOGIN_LIMIT);
             return begun;
         } catch (NatsServerException e) {
-            throw new FatalException(exitCode(e), e.getMessage() + option(e.reason()), e);
+            throw StartFailures.of(e);
         } catch (IOException e) {
-            throw new FatalException(
-                    ExitCode.UNAVAILABLE, "the node cannot log in to its own nats-server: " + e.getMessage(), e);
+            throw StartFailures.ofLogin(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FatalException(ExitCode.UNAVAILABLE, "interrupted while connecting to nats-server", e);
         }
-    }
-
-    /** Returns the certificate for routes, always the same: the probes of other nodes keep its TLS context. */
-    private Optional<ClusterAuthority.Leaf> routeCertificate(ClusterKey key) {
-        if (routeCertificate.isEmpty()) {
-            routeCertificate = config.cluster()
-                    .map(cluster -> ClusterAuthority.of(key).issue(config.name(), routeHosts(cluster), random));
-        }
-        return routeCertificate;
     }
 
     /**
@@ -250,13 +218,12 @@ public final class NodeBus implements AutoCloseable {
         BusKeys control = BusKeys.user(key, BusAccounts.CONTROL);
         BusKeys history = BusKeys.user(key, BusAccounts.HISTORY);
         BusKeys issuer = BusKeys.admissionIssuer(key);
-        Optional<ClusterAuthority.Leaf> certificate = routeCertificate(key);
-        tls.open(hosts -> issue(key, hosts));
+        tls.open(hosts -> childConfig.issue(key, hosts));
         try {
             InstalledBinary binary =
                     NatsBinary.bundled().installInto(config.dataDir().resolve("bin"));
             NatsServer.Builder builder = NatsServer.builder(
-                    binary, serverConfig(key, certificate, sys, control, history, issuer), config.dataDir());
+                    binary, childConfig.forService(key, sys, control, history, issuer), config.dataDir());
             tls.ownTrust().ifPresent(builder::probeTls);
             NatsServer server = builder.probeLogin(ProbeLogin.nkey(control.publicKey(), control::signNonce))
                     .listener(this::childChanged)
@@ -295,10 +262,9 @@ public final class NodeBus implements AutoCloseable {
                 begun.grantRequests().open(OWN_LOGIN_LIMIT);
             }
         } catch (NatsServerException e) {
-            throw new FatalException(exitCode(e), e.getMessage() + option(e.reason()), e);
+            throw StartFailures.of(e);
         } catch (IOException e) {
-            throw new FatalException(
-                    ExitCode.UNAVAILABLE, "the node cannot log in to its own nats-server: " + e.getMessage(), e);
+            throw StartFailures.ofLogin(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new FatalException(ExitCode.UNAVAILABLE, "interrupted while connecting to nats-server", e);
@@ -381,89 +347,6 @@ public final class NodeBus implements AutoCloseable {
         listener.changed(state, reason);
     }
 
-    private TlsPair issue(ClusterKey key, Collection<String> hosts) {
-        ClusterAuthority.Leaf leaf = ClusterAuthority.of(key).issue(config.name(), hosts, random);
-        // with the authority, of which a joiner knows only the digest
-        return TlsPair.of(leaf.certificatePem() + leaf.authorityPem(), leaf.keyPem());
-    }
-
-    private static ClientTls clientTls(TlsPair pair) {
-        return new ClientTls(pair.certificatePem(), pair.keyPem());
-    }
-
-    private static MutualTls mutualTls(ClusterAuthority.Leaf leaf) {
-        return new MutualTls(leaf.certificatePem(), leaf.keyPem(), leaf.authorityPem());
-    }
-
-    /**
-     * Returns all names by which other nodes may reach this node's routes. A superfluous name is harmless; without the
-     * right one their connections fail.
-     */
-    private static List<String> routeHosts(NodeConfig.ClusterConfig cluster) {
-        List<String> hosts = new ArrayList<>(HostNames.addresses());
-        HostNames.name().ifPresent(hosts::add);
-        hosts.add(cluster.listen().host());
-        cluster.routes().forEach(route -> hosts.add(route.host()));
-        return hosts;
-    }
-
-    private static ClusterConfig clusterOf(
-            ClusterKey key, NodeConfig.ClusterConfig cluster, ClusterAuthority.Leaf certificate) {
-        return new ClusterConfig(
-                cluster.name(),
-                cluster.listen(),
-                cluster.others(),
-                Optional.of(new NatsUser.Password(ROUTE_USER, Secret.of(key.deriveText("route password")))),
-                Optional.of(mutualTls(certificate)));
-    }
-
-    private ServerConfig serverConfig(
-            ClusterKey key,
-            Optional<ClusterAuthority.Leaf> certificate,
-            BusKeys sys,
-            BusKeys control,
-            BusKeys history,
-            BusKeys issuer) {
-        ServerConfig.Builder builder = ServerConfig.builder(config.name());
-        config.cluster().ifPresent(cluster -> builder.cluster(clusterOf(key, cluster, certificate.orElseThrow())));
-        tls.present().map(NodeBus::clientTls).ifPresent(builder::clientTls);
-        BusAccounts.of(sys, control, history).forEach(builder::account);
-        return builder.link(BusAccounts.TO_HISTORIES)
-                .clients(config.nats())
-                .loopbackWebSocket()
-                .jetStream(config.dataDir().resolve("jetstream"))
-                .maxSubscriptions(MOST_SUBSCRIPTIONS)
-                .systemAccount(BusAccounts.SYS)
-                .authCallout(new AuthCallout(
-                        issuer.publicKey(),
-                        BusAccounts.CONTROL,
-                        List.of(sys.publicKey(), control.publicKey(), history.publicKey()),
-                        AllowlistLoginPolicy.HOLD_LIMIT))
-                .debugMode(config.natsDebug())
-                .build();
-    }
-
-    /** Returns the option of the node that the operator can change, which the embedded server does not know. */
-    private static String option(NatsServerException.Reason reason) {
-        return switch (reason) {
-            case ADDRESS_IN_USE -> " (--nats HOST:PORT)";
-            case DIRECTORY_IN_USE, DIRECTORY_UNUSABLE -> " (--data-dir DIR)";
-            default -> "";
-        };
-    }
-
-    private static ExitCode exitCode(NatsServerException e) {
-        if (e.isShortage()) {
-            return ExitCode.TRY_AGAIN;
-        }
-        return switch (e.reason()) {
-            case BINARY_UNUSABLE, CONFIGURATION_REFUSED, DIRECTORY_UNUSABLE, STORE_OF_OTHER_MODE ->
-                ExitCode.CONFIGURATION;
-            case DIRECTORY_IN_USE, LEFTOVER_STUCK -> ExitCode.TRY_AGAIN;
-            default -> ExitCode.UNAVAILABLE;
-        };
-    }
-
     /** Returns whether the child answers and peers can log in. */
     public boolean isReady() {
         return problem().isEmpty();
@@ -486,7 +369,7 @@ public final class NodeBus implements AutoCloseable {
      * cluster.
      */
     public Optional<SSLContext> routeTls() {
-        return routeCertificate.map(ClusterAuthority.Leaf::context);
+        return childConfig.routeTls();
     }
 
     /**
@@ -585,7 +468,7 @@ public final class NodeBus implements AutoCloseable {
      * @throws IllegalStateException when that is not possible now; to be called again then
      */
     public void takeCertificate() {
-        tls.present().map(NodeBus::clientTls).ifPresent(started().server()::replaceClientTls);
+        childConfig.clientTls().ifPresent(started().server()::replaceClientTls);
         String server = serverId()
                 .filter(id -> answersLogins())
                 .orElseThrow(() -> new IllegalStateException("nats-server is being started"));

@@ -1,7 +1,7 @@
 /**
  * The bus of this node: its nats-server child, the accounts, and the decisions about logins.
  *
- * <p>{@code NodeBus#serverConfig} makes the content of {@code nats-server.conf}.
+ * <p>{@code ChildConfig} makes the content of {@code nats-server.conf}.
  */
 @NullMarked
 package io.unibus.node.bus;

@@ -1,4 +1,4 @@
-/** Who is connected to the bus: the logins at this node, and the exchange of their lists between nodes. */
+/** Lists the peers on the bus: the logins at this node, and the exchange of their lists between nodes. */
 @NullMarked
 package io.unibus.node.bus.peers;
 

@@ -1,0 +1,133 @@
+package io.unibus.node.bus;
+
+import io.unibus.embeddednats.AuthCallout;
+import io.unibus.embeddednats.ClientTls;
+import io.unibus.embeddednats.ClusterConfig;
+import io.unibus.embeddednats.MutualTls;
+import io.unibus.embeddednats.NatsUser;
+import io.unibus.embeddednats.Secret;
+import io.unibus.embeddednats.ServerConfig;
+import io.unibus.node.bus.access.AllowlistLoginPolicy;
+import io.unibus.node.bus.keys.BusKeys;
+import io.unibus.node.bus.keys.ClusterAuthority;
+import io.unibus.node.bus.keys.ClusterKey;
+import io.unibus.node.config.NodeConfig;
+import io.unibus.node.host.HostNames;
+import io.unibus.node.tls.NodeTls;
+import io.unibus.node.tls.TlsPair;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/** Makes the configuration of the node's nats-server, and its certificates. */
+final class ChildConfig {
+    /** Limits the subscriptions of one connection: each takes memory of every server of the cluster. */
+    private static final int MOST_SUBSCRIPTIONS = 10_000;
+
+    private static final String ROUTE_USER = "unibus-node";
+
+    private final NodeConfig config;
+    private final NodeTls tls;
+    private final SecureRandom random;
+    private volatile Optional<ClusterAuthority.Leaf> routeCertificate = Optional.empty();
+
+    ChildConfig(NodeConfig config, NodeTls tls, SecureRandom random) {
+        this.config = config;
+        this.tls = tls;
+        this.random = random;
+    }
+
+    /** Returns the configuration of a server that has routes, but neither JetStream nor peers. */
+    ServerConfig forMeeting(ClusterKey key) {
+        NodeConfig.ClusterConfig cluster = config.cluster()
+                .orElseThrow(() -> new IllegalStateException("a node without a cluster has nobody to meet"));
+        ServerConfig.Builder builder = ServerConfig.builder(config.name())
+                .cluster(clusterOf(key, cluster, routeCertificate(key).orElseThrow()));
+        BusAccounts.withoutStreams(
+                        BusKeys.user(key, BusAccounts.SYS),
+                        BusKeys.user(key, BusAccounts.CONTROL),
+                        BusKeys.user(key, BusAccounts.HISTORY))
+                .forEach(builder::account);
+        return builder.link(BusAccounts.TO_HISTORIES)
+                .systemAccount(BusAccounts.SYS)
+                .build();
+    }
+
+    /** Returns the configuration of the server that serves peers. */
+    ServerConfig forService(ClusterKey key, BusKeys sys, BusKeys control, BusKeys history, BusKeys issuer) {
+        ServerConfig.Builder builder = ServerConfig.builder(config.name());
+        config.cluster()
+                .ifPresent(cluster -> builder.cluster(
+                        clusterOf(key, cluster, routeCertificate(key).orElseThrow())));
+        clientTls().ifPresent(builder::clientTls);
+        BusAccounts.of(sys, control, history).forEach(builder::account);
+        return builder.link(BusAccounts.TO_HISTORIES)
+                .clients(config.nats())
+                .loopbackWebSocket()
+                .jetStream(config.dataDir().resolve("jetstream"))
+                .maxSubscriptions(MOST_SUBSCRIPTIONS)
+                .systemAccount(BusAccounts.SYS)
+                .authCallout(new AuthCallout(
+                        issuer.publicKey(),
+                        BusAccounts.CONTROL,
+                        List.of(sys.publicKey(), control.publicKey(), history.publicKey()),
+                        AllowlistLoginPolicy.HOLD_LIMIT))
+                .debugMode(config.natsDebug())
+                .build();
+    }
+
+    /** Returns the TLS context for routes; empty before the first configuration, and without a cluster. */
+    Optional<SSLContext> routeTls() {
+        return routeCertificate.map(ClusterAuthority.Leaf::context);
+    }
+
+    /** Returns the certificate for routes, always the same: the probes of other nodes keep its TLS context. */
+    private Optional<ClusterAuthority.Leaf> routeCertificate(ClusterKey key) {
+        if (routeCertificate.isEmpty()) {
+            routeCertificate = config.cluster()
+                    .map(cluster -> ClusterAuthority.of(key).issue(config.name(), routeHosts(cluster), random));
+        }
+        return routeCertificate;
+    }
+
+    /** Issues the certificate for clients with {@code --tls auto}. */
+    TlsPair issue(ClusterKey key, Collection<String> hosts) {
+        ClusterAuthority.Leaf leaf = ClusterAuthority.of(key).issue(config.name(), hosts, random);
+        // with the authority, of which a joiner knows only the digest
+        return TlsPair.of(leaf.certificatePem() + leaf.authorityPem(), leaf.keyPem());
+    }
+
+    /** Returns the present certificate for clients; empty without TLS. */
+    Optional<ClientTls> clientTls() {
+        return tls.present().map(pair -> new ClientTls(pair.certificatePem(), pair.keyPem()));
+    }
+
+    private static MutualTls mutualTls(ClusterAuthority.Leaf leaf) {
+        return new MutualTls(leaf.certificatePem(), leaf.keyPem(), leaf.authorityPem());
+    }
+
+    /**
+     * Returns all names by which other nodes may reach this node's routes. A superfluous name is harmless; without the
+     * right one their connections fail.
+     */
+    private static List<String> routeHosts(NodeConfig.ClusterConfig cluster) {
+        List<String> hosts = new ArrayList<>(HostNames.addresses());
+        HostNames.name().ifPresent(hosts::add);
+        hosts.add(cluster.listen().host());
+        cluster.routes().forEach(route -> hosts.add(route.host()));
+        return hosts;
+    }
+
+    private static ClusterConfig clusterOf(
+            ClusterKey key, NodeConfig.ClusterConfig cluster, ClusterAuthority.Leaf certificate) {
+        return new ClusterConfig(
+                cluster.name(),
+                cluster.listen(),
+                cluster.others(),
+                Optional.of(new NatsUser.Password(ROUTE_USER, Secret.of(key.deriveText("route password")))),
+                Optional.of(mutualTls(certificate)));
+    }
+}
