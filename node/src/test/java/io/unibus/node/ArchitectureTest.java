@@ -37,6 +37,7 @@ class ArchitectureTest {
     static void importClasses() {
         unibus = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(location -> !location.contains("-tests.jar")) // which that option does not know
                 .importPackages("io.unibus");
     }
 
