@@ -94,7 +94,6 @@ public final class StoreFixtures {
         return done(state.rekey(new RekeyRequest(state.room().epoch().next(), keys, remove), now));
     }
 
-    /** Returns the value of an outcome; fails if it is a refusal. */
     /** Returns the id of an invitation; ids are ordered like their numbers. */
     public static InvitationId invitationId(int number) {
         return new InvitationId("%064x".formatted(number));
@@ -123,6 +122,7 @@ public final class StoreFixtures {
         return store.changeInvitation(invitationId(number), found -> InvitationRules.redeem(found.orElseThrow(), use));
     }
 
+    /** Returns the value of an outcome; fails if it is a refusal. */
     public static <T> T done(Outcome<T> outcome) {
         assertThat(outcome).isInstanceOf(Outcome.Done.class);
         return ((Outcome.Done<T>) outcome).value();
