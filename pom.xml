@@ -540,7 +540,7 @@
 
   <profiles>
     <profile>
-      <!-- Adds the integration tests that take long: each kind of fault once. -->
+      <!-- Adds the integration tests that take long: the main kinds of fault once. -->
       <id>long</id>
       <properties>
         <excluded.tests>exhaustive</excluded.tests>

@@ -172,6 +172,7 @@ final class ClusterIdentityIT {
 
     @ParameterizedTest
     @MethodSource("lossesBehindACut")
+    @Tag("exhaustive")
     void nobodyServesLessWhileANodeIsCutOff(List<Integer> emptied, int cutOff) {
         Cluster cluster =
                 scenario.aCluster().withNodes(3).withPartitions().start().awaitReady();

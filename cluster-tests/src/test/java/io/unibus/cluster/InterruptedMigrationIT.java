@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests migrations that do not get to their end, because somebody stops them or there is no space left. */
-@Tag("long")
+@Tag("exhaustive")
 final class InterruptedMigrationIT {
     private static final int RECORDS = 40_000;
     /** More records than nodes write to the bucket of the rooms while there are no rooms. */
@@ -31,7 +31,6 @@ final class InterruptedMigrationIT {
     final Scenario scenario = new Scenario();
 
     @Test
-    @Tag("exhaustive")
     void anInterruptedMigrationSaysSoAndTheNextRunCompletesIt() throws Exception {
         Path database = Files.createDirectory(scenario.directory("old")).resolve("unibus.db");
         Population population = Population.of(RECORDS, Settings.random());

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  *
  * <p>Long variant: {@code -Dunibus.rounds=20} (nodes are stopped or killed under load; prints write gaps).
  */
-@Tag("long")
+@Tag("exhaustive")
 @Tag("alone")
 final class NodeLossIT {
     private static final List<FaultKind> KINDS =

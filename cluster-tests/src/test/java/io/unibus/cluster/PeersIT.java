@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that each node lists the peers of the whole cluster. */
-@Tag("long")
+@Tag("exhaustive")
 final class PeersIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests the Debian package on a host with a real systemd, whose unit forbids more than any test of a plain process
  * does. The host is a container with the files of this machine. What it writes goes into a directory of the test.
  */
-@Tag("long")
+@Tag("exhaustive")
 final class ServiceIT {
     /** The commands that an operator types on a new host, and the faults that the service must bear. */
     private static final String OPERATOR = """

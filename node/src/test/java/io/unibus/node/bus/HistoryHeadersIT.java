@@ -103,6 +103,7 @@ final class HistoryHeadersIT {
 
     /** The server of 0.1 stored blocks as they came. One of a single byte ended it. */
     @Test
+    @Tag("exhaustive")
     void blocksThatWereStoredUnchangedHideNoOtherMessage() throws Exception {
         BusKeys keys = BusKeys.user(ClusterKey.loadExisting(data.resolve("cluster.key")), BusAccounts.HISTORY);
         try (RawBusClient inside = RawBusClient.begin(node.bus(), keys.publicKey(), keys::signNonce, "")) {

@@ -107,7 +107,7 @@ final class ClientExamplesIT {
     }
 
     @Test
-    @Tag("long")
+    @Tag("exhaustive")
     void anOrchestratorThatIsKilledGoesOnWithItsJobs() throws Exception {
         Endpoint alice = new Endpoint(user("alice"));
         var unused = user("bob");
