@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * @param parts in the order in which they run
  * @param rounds how often everything is measured
  * @param seconds the duration of each load
- * @param warmUp the seconds of writes for each node before the part {@code writes} measures
+ * @param warmUp the seconds of writes for each node before the part {@code writes} measures; a gateway gets four times as many
  * @param connections the numbers of connections of the loads, one after the other
  * @param memberships the size of the largest store of the part {@code growth}
  * @param records the number of records of the part {@code migration}
@@ -48,6 +48,7 @@ record BenchmarkOptions(
             String argument = arguments.get(i);
             switch (argument) {
                 case "--quick" -> {}
+                case "all" -> parts.addAll(List.of(BenchmarkPart.values()));
                 case "--json" -> isJson = true;
                 case "--rounds" -> rounds = number(arguments, ++i);
                 case "--seconds" -> seconds = number(arguments, ++i);
@@ -66,7 +67,7 @@ record BenchmarkOptions(
                 chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, isJson);
     }
 
-    /** Returns the duration of a load on etcd, half that of the others: no goal is close to its figures. */
+    /** Returns the duration of a load on etcd, half that of the others. */
     int etcdSeconds() {
         return Math.max(1, seconds / 2);
     }

@@ -30,6 +30,9 @@ final class GatewayBenchmark {
     private static final int IN_FLIGHT = 64;
     private static final int TURNS = 3;
 
+    /** On two busy cores, Java compiles a gateway's code for half a minute. */
+    private static final int WARM_UPS = 4;
+
     private final BenchmarkRun run;
     private final Duration turn;
     private final Duration warmUp;
@@ -53,7 +56,7 @@ final class GatewayBenchmark {
     GatewayBenchmark(BenchmarkRun run) {
         this.run = run;
         this.turn = Duration.ofSeconds(run.options().seconds()).dividedBy(4L * TURNS);
-        this.warmUp = Duration.ofSeconds(run.options().warmUp()).dividedBy(2);
+        this.warmUp = Duration.ofSeconds(run.options().warmUp());
     }
 
     void run() throws Exception {
@@ -69,7 +72,7 @@ final class GatewayBenchmark {
 
             CallRequest echo = CallRequest.to("echo").bytes(MessageType.BYTES, MessagePath.randomBytes(BYTES));
             Requests java = new Requests(() -> peers.caller.request(echo), () -> peers.caller.requestAsync(echo));
-            var unused = CallBenchmark.take(java, IN_FLIGHT, warmUp);
+            var unused = CallBenchmark.take(java, IN_FLIGHT, warmUp.multipliedBy(2));
             for (Library library : Library.values()) {
                 measureCalls(library, profile, room, java);
             }
@@ -129,7 +132,12 @@ final class GatewayBenchmark {
 
     private void measureCalls(Library library, Path profile, String room, Requests java) throws Exception {
         try (LineProcess probe = load(library, profile, room)) {
-            var unused = List.of(connect(probe), take(probe, IN_FLIGHT, warmUp));
+            var unused = connect(probe);
+            double cold = take(probe, 1, warmUp.dividedBy(2)).perSecond();
+            run.report().add(library.label + ", the first calls, 1 in flight", MeasureUnit.PER_SECOND, cold);
+            for (int i = 0; i < WARM_UPS; i++) {
+                var unusedTurn = take(probe, IN_FLIGHT, warmUp);
+            }
             for (int inFlight : List.of(IN_FLIGHT, 1)) {
                 String what = library.label + ", calls of 1 KiB, " + inFlight + " in flight";
                 run.eachRound(what, round -> {

@@ -11,6 +11,11 @@ import org.junit.jupiter.api.Test;
 
 final class BenchmarkOptionsTest {
     @Test
+    void allNamesEveryPartOnce() {
+        assertThat(BenchmarkOptions.parse(List.of("calls", "all")).parts()).containsExactly(BenchmarkPart.values());
+    }
+
+    @Test
     void partsRunInTheirOwnOrderAndTheFirstFiveByDefault() {
         assertThat(BenchmarkOptions.parse(List.of()).parts())
                 .containsExactly(
