@@ -1,5 +1,7 @@
 package io.unibus.client;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The superclass of all failures of this library. The message is a sentence for people that says what went wrong and
  * what to do about it. Never holds a seed or a room key.
@@ -29,7 +31,7 @@ public abstract sealed class ClientException extends RuntimeException
         super(message);
     }
 
-    ClientException(String message, Throwable cause) {
+    ClientException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
 

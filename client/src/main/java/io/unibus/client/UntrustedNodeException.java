@@ -4,6 +4,7 @@ import java.net.URI;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown when the server at the URL of a node has not proven to be that node, so nothing was sent. */
 public final class UntrustedNodeException extends ClientException {
@@ -12,19 +13,23 @@ public final class UntrustedNodeException extends ClientException {
     /** The common part of Java's messages for an answer that is not TLS. */
     private static final String PLAIN = "nrecognized SSL message";
 
-    private UntrustedNodeException(String message, SSLException cause) {
-        super(message, cause);
+    private final String finding;
+
+    /**
+     * Creates the exception, whose message has both parts.
+     *
+     * @param finding the URL, and what is wrong there
+     * @param advice what to do next
+     * @param cause null if there is none
+     */
+    public UntrustedNodeException(String finding, String advice, @Nullable Throwable cause) {
+        super(finding + ": " + advice, cause);
+        this.finding = finding;
     }
 
-    private UntrustedNodeException(String message) {
-        super(message);
-    }
-
-    /** Returns the exception for a server that does not send the certificate that an invitation string pins. */
-    public static UntrustedNodeException ofOtherAuthority(URI url) {
-        return new UntrustedNodeException(
-                url + " is not trusted, since its certificate is not of the authority that the"
-                        + " invitation names. The invitation was not used: ask for a new one, behind a proxy with --public-ca");
+    /** Returns the message without its advice, for a program whose users have other means than {@code --ca}. */
+    public String finding() {
+        return finding;
     }
 
     /** Returns the exception for a failed handshake; empty for a connection that broke after it. */
@@ -32,12 +37,14 @@ public final class UntrustedNodeException extends ClientException {
         String reason = String.valueOf(rootOf(failure).getMessage());
         if (reason.contains(PLAIN)) {
             return Optional.of(new UntrustedNodeException(
-                    url + " does not use TLS: use http: if you trust the network, or start the node with --tls",
+                    url + " does not use TLS",
+                    "use http: if you trust the network, or start the node with --tls",
                     failure));
         }
         if (failure instanceof SSLHandshakeException) {
             return Optional.of(new UntrustedNodeException(
-                    url + " is not trusted (" + reason + "): name the certificate of its authority with --ca or"
+                    url + " is not trusted (" + reason + ")",
+                    "name the certificate of its authority with --ca or"
                             + " UNIBUS_CA (for a node with --tls auto, `unibus ca` on its host prints it),"
                             + " and use a host name of the node's certificate in the URL",
                     failure));

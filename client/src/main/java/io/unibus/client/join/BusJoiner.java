@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 
 /**
  * Joins a bus by an invitation string.
@@ -62,7 +63,15 @@ public final class BusJoiner {
     public static JoinResult join(InvitationString string, Path profileFile, Duration patience) {
         InvitationToken token = InvitationToken.parse(string.reveal());
         boolean isNew = !Files.exists(profileFile);
-        Profile profile = isNew ? enrol(token, profileFile) : Profile.load(profileFile);
+        try {
+            return joinWith(isNew ? enrol(token, profileFile) : Profile.load(profileFile), isNew, string, patience);
+        } catch (ClientException e) {
+            throw forJoiner(e, isNew);
+        }
+    }
+
+    private static JoinResult joinWith(Profile profile, boolean isNew, InvitationString string, Duration patience) {
+        InvitationToken token = InvitationToken.parse(string.reveal());
         return withStrings(profile, (control, strings) -> {
             Optional<Handle> handle = isOfBus(token.address(), profile)
                     ? strings.redeem(string)
@@ -70,6 +79,28 @@ public final class BusJoiner {
             return new JoinResult(
                     withAllNodes(profile, control), isNew, handle, strings.awaitAdmission(string, patience));
         });
+    }
+
+    /** Returns a failure with advice that a joiner can follow, who chooses neither URL nor authority. */
+    private static ClientException forJoiner(ClientException failure, boolean isNew) {
+        if (failure instanceof ProblemException problem && problem.hasCode("no-such-route")) {
+            return new ProblemException(
+                    problem.status(),
+                    problem.code(),
+                    "The node is older than 0.2.0 and knows no invitation strings: ask its operator to upgrade it, then"
+                            + " join again with the same string.");
+        }
+        if (failure instanceof UntrustedNodeException untrusted && failure.getCause() instanceof SSLException) {
+            return new UntrustedNodeException(
+                    untrusted.finding(),
+                    isNew
+                            ? "the invitation's URL and authority do not fit this server. Ask for a new one, made with"
+                                    + " a --public-url that its certificate names, and behind a proxy with --public-ca"
+                            : "the profile's URL and authority do not fit this server. Tell its operator, or join with"
+                                    + " a new profile, as with --profile NAME",
+                    failure.getCause());
+        }
+        return failure;
     }
 
     /** Waits longer for an admission that {@link #join} has not seen; see {@link InvitationStrings#awaitAdmission}. */
@@ -223,8 +254,10 @@ public final class BusJoiner {
                 if (!e.hasCode("invitation-unknown")) {
                     throw e;
                 }
-            } catch (UnreachableException | UntrustedNodeException e) {
+            } catch (UnreachableException e) {
                 doubt = " If it is the same bus, try again: " + e.getMessage() + ".";
+            } catch (UntrustedNodeException e) {
+                doubt = " If it is the same bus, tell its operator: " + e.finding() + ".";
             }
         }
         throw new ProblemException(

@@ -2,24 +2,35 @@ package io.unibus.node.cli.invite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.internal.token.AuthorityPin;
 import io.unibus.client.internal.token.BusAddress;
 import io.unibus.client.internal.token.InvitationToken;
 import io.unibus.client.invitation.InvitationRequest;
 import io.unibus.client.invitation.InvitationString;
 import io.unibus.client.join.BusJoiner;
 import io.unibus.node.TestNode;
+import io.unibus.node.bus.keys.ClusterAuthority;
+import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.tls.TestAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -41,6 +52,8 @@ import picocli.CommandLine;
 /** Tests {@code unibus invite} and {@code unibus join} against nodes with bus-auth {@code enforce}. */
 @Timeout(120)
 final class JoiningIT {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private static Path directory;
@@ -208,12 +221,7 @@ final class JoiningIT {
                     InvitationToken.parse(asHost("data", "--name hal"))
                             .address()
                             .pin());
-            assertRefused(
-                    "not of the authority",
-                    "hal",
-                    InvitationToken.generate(
-                                    impostor, Optional.empty(), Instant.now().plusSeconds(600))
-                            .text());
+            assertRefused("not of the authority", "hal", stringOf(impostor));
 
             String string = asHost("other", "--name hal --admin --public-ca " + ca);
             byte[] before = Files.readAllBytes(Path.of(profile("alice")));
@@ -229,10 +237,54 @@ final class JoiningIT {
         }
     }
 
+    @Test
+    void nodeWithTlsThatIsTooOldIsNamedSo() throws IOException {
+        ClusterAuthority authority = ClusterAuthority.of(ClusterKey.loadOrCreate(directory.resolve("old.key"), RANDOM));
+        HttpsServer old = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        // As in 0.1, the authority's certificate is not sent.
+        old.setHttpsConfigurator(new HttpsConfigurator(
+                authority.issue("old", List.of("127.0.0.1"), RANDOM).context()));
+
+        assertTooOld(
+                old,
+                "https",
+                InvitationToken.parse(asHost("data", "--name olga")).address().pin());
+    }
+
+    @Test
+    void nodeWithoutTheRouteIsNamedTooOld() throws IOException {
+        HttpServer old = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        old.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
+                exchange.sendResponseHeaders(404, 0);
+                exchange.getResponseBody()
+                        .write("{\"status\":404,\"code\":\"no-such-route\"}".getBytes(StandardCharsets.UTF_8));
+            }
+        });
+
+        assertTooOld(old, "http", Optional.empty());
+    }
+
+    private static void assertTooOld(HttpServer old, String scheme, Optional<AuthorityPin> pin) {
+        old.start();
+        try {
+            URI url = URI.create(scheme + "://127.0.0.1:" + old.getAddress().getPort());
+            assertRefused("older than 0.2.0", "olga", stringOf(new BusAddress(List.of(url), pin)));
+        } finally {
+            old.stop(0);
+        }
+    }
+
+    private static String stringOf(BusAddress address) {
+        return InvitationToken.generate(address, Optional.empty(), Instant.now().plusSeconds(600))
+                .text();
+    }
+
     private static void assertRefused(String reason, String who, String string) {
         CommandRun refused = run("join", who, string);
         assertThat(refused.exitCode()).isNotZero();
-        assertThat(refused.err()).contains(reason).doesNotContain(string.substring(14, 30), "Exception");
+        assertThat(refused.err()).contains(reason).doesNotContain(string.substring(14, 30), "Exception", "--ca");
         assertThat(directory).isDirectoryNotContaining("glob:**/" + who + "*");
     }
 
