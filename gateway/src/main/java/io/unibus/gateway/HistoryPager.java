@@ -6,6 +6,7 @@ import io.unibus.client.MessageHistory;
 import io.unibus.client.RoomMessage;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.protocol.message.JobRecordCodec;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
@@ -59,6 +60,9 @@ final class HistoryPager {
             for (RoomMessage message : history) {
                 if (!until.isAfter(HistoryPlace.of(message)) || request.isEnded()) {
                     break;
+                }
+                if (JobRecordCodec.isRecord(message.type())) {
+                    continue;
                 }
                 stretch.add(JsonViews.message(room.subject(), message));
                 bytes += stretch.getLast().bytes();

@@ -12,6 +12,7 @@ final class LossMarker implements ClientEvents.Watcher {
     private final RoomId watched;
     private final AtomicBoolean hasLost = new AtomicBoolean();
     private long lastPosition = -1;
+    private boolean owesMark;
 
     LossMarker(RoomId watched) {
         this.watched = watched;
@@ -24,10 +25,17 @@ final class LossMarker implements ClientEvents.Watcher {
         }
     }
 
-    Item mark(RoomMessage message, Item item) {
+    /** Notes the next message of the history, whether or not the program gets it. */
+    void pass(RoomMessage message) {
         long position = message.position().orElseThrow();
-        boolean isAfterLoss = hasLost.getAndSet(false) && position > lastPosition + 1;
+        owesMark |= hasLost.getAndSet(false) && position > lastPosition + 1;
         lastPosition = position;
+    }
+
+    /** Returns the item of the last message, marked if there was a loss since the item before. */
+    Item mark(Item item) {
+        boolean isAfterLoss = owesMark;
+        owesMark = false;
         return isAfterLoss ? new Item(item.value().with("after_loss", true), item.bytes()) : item;
     }
 }

@@ -10,9 +10,13 @@ import io.unibus.client.reading.ManualSubscription;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.message.JobRecordCodec;
 import java.util.Set;
 
-/** The methods for the messages of a room. No subscription ever blocks the room's thread, which all of them share. */
+/**
+ * The methods for the messages of a room, without the records of its jobs. No subscription ever blocks the room's thread, which all
+ * of them share.
+ */
 final class MessageOperations {
     private MessageOperations() {}
 
@@ -31,13 +35,7 @@ final class MessageOperations {
         BusRoom room = request.roomUntilItEnds(params);
         if (room.info().policy().history().isPresent()) {
             params.text("saved").ifPresent(name -> reserve(request, room, name));
-            LossMarker losses = new LossMarker(room.id());
-            request.watch(losses);
-            ManualSubscription subscription = room.subscribeManually(
-                    start,
-                    message -> request.items().offer(losses.mark(message, JsonViews.message(room.subject(), message))));
-            request.onEnd(subscription::close);
-            request.items().connect(subscription::confirm, subscription::resume);
+            followHistory(request, room, start);
         } else {
             failWhenOverrun(request, room.id());
             RoomSubscription subscription = room.subscribe(
@@ -45,6 +43,24 @@ final class MessageOperations {
             request.onEnd(subscription::close);
         }
         request.items().open();
+    }
+
+    private static void followHistory(OpenRequest request, BusRoom room, From start) {
+        LossMarker losses = new LossMarker(room.id());
+        Confirmations confirmations = new Confirmations();
+        request.watch(losses);
+        ManualSubscription subscription = room.subscribeManually(start, message -> {
+            losses.pass(message);
+            if (JobRecordCodec.isRecord(message.type())) {
+                confirmations.skip();
+                return true;
+            }
+            confirmations.addItem();
+            return request.items().offer(losses.mark(JsonViews.message(room.subject(), message)));
+        });
+        request.onEnd(subscription::close);
+        confirmations.connect(subscription::confirm);
+        request.items().connect(confirmations::acknowledge, subscription::resume);
     }
 
     private static void reserve(OpenRequest request, BusRoom room, String name) {
@@ -78,7 +94,11 @@ final class MessageOperations {
         try (MessageHistory history = room.history(start)) {
             request.items().open();
             for (RoomMessage message : history) {
-                if (!request.items().put(JsonViews.message(room.subject(), message)) || --left == 0) {
+                if (!JobRecordCodec.isRecord(message.type())
+                        && request.items().put(JsonViews.message(room.subject(), message))) {
+                    left--;
+                }
+                if (left == 0 || request.isEnded()) {
                     break;
                 }
             }

@@ -24,9 +24,6 @@ const ALARMS = new Map([
   ['room-rolled-back', 'rolled back'],
 ]);
 
-/** @param {Message} message */
-const isSaid = (message) => !/^unibus\/(job|claim|done)$/.test(message.type); // jobs keep their records among the messages
-
 export class Room {
   /** @type {Message[]} */ messages = [];
   /** @type {Notice[]} */ notices = [];
@@ -174,7 +171,6 @@ export class Room {
   /** @param {Message} message */
   #receive(message) {
     this.#newest = message.cursor;
-    if (!isSaid(message)) return;
     const echoed = this.outgoing.findIndex((sent) => message.mine && sent.state !== 'failed' && sent.text === message.text);
     if (echoed >= 0) this.outgoing.splice(echoed, 1);
     else this.unread++;
@@ -189,7 +185,7 @@ export class Room {
 
   /** @param {{ messages: Message[], more: boolean }} page */
   #prepend(page) {
-    this.messages.unshift(...page.messages.filter(isSaid));
+    this.messages.unshift(...page.messages);
     this.#oldest = page.messages[0]?.cursor;
     this.hasOlder = page.more;
   }

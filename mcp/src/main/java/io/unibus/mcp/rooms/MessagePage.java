@@ -35,7 +35,7 @@ final class MessagePage {
         return !hasMore;
     }
 
-    /** Moves the cursor over messages that are gone. */
+    /** Moves the cursor over entries that are not shown, of which this many are messages that are gone. */
     void skip(long count, String after) {
         dropped += count;
         cursor = after;

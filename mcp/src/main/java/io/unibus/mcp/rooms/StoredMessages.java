@@ -4,6 +4,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.From;
 import io.unibus.client.MessageHistory;
 import io.unibus.client.RoomMessage;
+import io.unibus.protocol.message.JobRecordCodec;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.regex.Matcher;
@@ -36,7 +37,9 @@ final class StoredMessages implements MessageSource {
         try (MessageHistory history = room.history(from(page.cursor()))) {
             for (RoomMessage message : history) {
                 String cursor = prefix + message.position().orElseThrow() + "." + message.index();
-                if (!page.add(ShownMessage.of(message), cursor)) {
+                if (JobRecordCodec.isRecord(message.type())) {
+                    page.skip(0, cursor);
+                } else if (!page.add(ShownMessage.of(message), cursor)) {
                     return;
                 }
             }

@@ -22,6 +22,11 @@ public final class JobRecordCodec {
 
     private JobRecordCodec() {}
 
+    /** Returns whether messages of a type are records, well-formed or not. */
+    public static boolean isRecord(MessageType type) {
+        return type.equals(JOB) || type.equals(CLAIM) || type.equals(DONE);
+    }
+
     public static FrameMessage encode(JobRecord record) {
         if (record instanceof JobRecord.Job job) {
             ByteBuffer fields = ByteBuffer.allocate(FIELD_BYTES + job.content().length);

@@ -206,6 +206,20 @@ final class StdioGatewayIT {
     }
 
     @Test
+    void lossBeforeRecordsOfJobsMarksTheNextMessage() throws Exception {
+        alice.ask("rooms.create", "'subject':'busy','history':{'max_bytes':2097152}");
+        for (int i = 0; i < 8; i++) {
+            alice.ask("jobs.submit", "'room':'busy','service':'sum','text':'" + "x".repeat(400_000) + "'");
+        }
+        alice.ask("publish", "'room':'busy','text':'said'");
+
+        assertThat(alice.item(alice.open("subscribe", "'room':'busy','after':1"))
+                        .fields())
+                .containsEntry("text", Json.of("said"))
+                .containsEntry("after_loss", Json.of(true));
+    }
+
+    @Test
     void pagesLeadBackToTheBeginning() throws Exception {
         BusRoom room = roomWithBob("pages", true);
         assertThat(alice.ask("page", "'room':'pages'")).hasToString("{\"messages\":[],\"more\":false}");
@@ -321,6 +335,30 @@ final class StdioGatewayIT {
                 .containsExactly(alice.ask("jobs.get", job));
         assertThat(alice.errorCode(alice.begin("jobs.get", "'room':'jobs','id':'x'")))
                 .isEqualTo("job-not-found");
+    }
+
+    @Test
+    void recordsOfJobsAreNoMessages() throws Exception {
+        BusRoom room = roomWithBob("mixed", true);
+        for (String text : List.of("a", "b", "c")) {
+            alice.ask("jobs.submit", "'room':'mixed','service':'sum'");
+            room.publish(text).join();
+        }
+        String params = "'room':'mixed','saved':'bot','from':'beginning'";
+
+        Json first = alice.open("subscribe", params);
+        assertThat(alice.text(first) + alice.text(first) + alice.text(first)).isEqualTo("abc");
+        alice.tell("ack", first, "'seq':2");
+        alice.tell("cancel", first, "");
+
+        assertThat(alice.text(alice.open("subscribe", params))).isEqualTo("c");
+        Json history = alice.open("history", "'room':'mixed','limit':2");
+        assertThat(alice.text(history) + alice.text(history)).isEqualTo("ab");
+        JsonMap page = alice.ask("page", "'room':'mixed','limit':3");
+        assertThat(objects(page, "messages"))
+                .map(message -> message.requiredText("text"))
+                .containsExactly("a", "b", "c");
+        assertThat(page.bool("more")).contains(false);
     }
 
     @Test

@@ -208,6 +208,9 @@ final class McpRoomsIT {
                 .contains("\"state\":\"failed\"");
         assertThat(host.fail("read", "'room':'jobs','job_id':'x'").text("error"))
                 .contains("job-not-found");
+        room.publish("said").join();
+        assertThat(texts(host.use("read", "'room':'jobs','since_seconds':600,'limit':1")))
+                .containsExactly("said");
     }
 
     @Test
