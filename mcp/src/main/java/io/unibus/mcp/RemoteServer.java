@@ -2,6 +2,7 @@ package io.unibus.mcp;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
+import io.unibus.client.UnreachableException;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.protocol.Endpoint;
@@ -76,6 +77,14 @@ public final class RemoteServer {
     }
 
     private String whyNoWorker() {
+        try {
+            return whyNotOffered();
+        } catch (UnreachableException e) {
+            return described() + " cannot be reached, since no node answers: check the network and `unibus status`";
+        }
+    }
+
+    private String whyNotOffered() {
         List<Endpoint> strangers = offering(service).stream()
                 .filter(member -> !workers.isEmpty() && !workers.contains(member))
                 .toList();

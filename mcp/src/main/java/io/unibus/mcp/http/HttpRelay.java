@@ -27,6 +27,7 @@ public final class HttpRelay implements LoopbackServer.Handler {
 
     private final RemoteServer server;
     private final McpService service;
+    private final BodyBudget bodies = new BodyBudget();
 
     public HttpRelay(RemoteServer server, McpService service) {
         this.server = server;
@@ -36,7 +37,12 @@ public final class HttpRelay implements LoopbackServer.Handler {
     @Override
     public void handle(Exchange exchange) throws IOException {
         checkTarget(exchange);
-        byte[] body = exchange.body().readAllBytes();
+        try (BodyBudget.Share share = bodies.shareOf(exchange)) {
+            forward(exchange, share.read());
+        }
+    }
+
+    private void forward(Exchange exchange, byte[] body) throws IOException {
         RequestHead head = new RequestHead(exchange.method(), new RelayedHeaders(exchange.headers()), body.length);
         try (OutgoingCall call =
                 server.room().stream(requestFor(head).bytes(MessageType.BYTES, head.followedBy(body)))) {

@@ -3,7 +3,9 @@ package io.unibus.mcp.http;
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
-import io.unibus.gateway.json.MalformedJsonException;
+import io.unibus.mcp.Envelope;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.util.Optional;
 
 /** The failures of an exchange that are not the server's own answer, as HTTP statuses and JSON-RPC errors. */
@@ -37,15 +39,10 @@ final class RelayErrors {
     }
 
     /** Returns the id of a body that is a JSON-RPC request. */
-    static Optional<Json> idOf(byte[] body) {
-        try {
-            return Json.parse(body) instanceof JsonMap message
-                            && message.get("method").isPresent()
-                    ? message.get("id")
-                    : Optional.empty();
-        } catch (MalformedJsonException e) {
-            return Optional.empty();
-        }
+    static Optional<Json> idOf(byte[] body) throws IOException {
+        return Optional.of(Envelope.read(new ByteArrayInputStream(body)))
+                .filter(Envelope::isRequest)
+                .map(Envelope::id);
     }
 
     static JsonMap response(Json id, CallException failure) {

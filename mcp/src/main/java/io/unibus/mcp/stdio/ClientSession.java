@@ -3,6 +3,7 @@ package io.unibus.mcp.stdio;
 import io.unibus.client.CallException;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.gateway.json.Json;
+import io.unibus.mcp.Envelope;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 /** The client's end of one call to one process of a server. When the call ends, it fails the requests that are open. Thread-safe. */
 final class ClientSession implements AutoCloseable {
     static final Duration HEARTBEAT = Duration.ofSeconds(2);
+    static final String UNREACHABLE = "unreachable";
 
     /** Includes the start of a server, which may first download itself. */
     private static final Duration HANDSHAKE_LIMIT = Duration.ofSeconds(60);
@@ -50,15 +52,28 @@ final class ClientSession implements AutoCloseable {
     /**
      * Waits until a worker has started the server, and begins to relay.
      *
-     * @throws CallException when none has; no message was sent then
+     * @throws CallException when none has within the limit; no message was sent then
      */
-    void start() {
+    void start(Duration limit) {
+        CompletableFuture<Boolean> isLate =
+                new CompletableFuture<Boolean>().completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS);
+        var unused = isLate.thenAccept(late -> {
+            if (late) {
+                call.cancel();
+            }
+        });
         try {
             if (call.input().read() != '\n') {
                 throw new CallException(CallException.FAILED, "the service is not that of `unibus mcp expose`");
             }
         } catch (IOException e) {
-            throw failureOf(e);
+            throw isLate.getNow(false)
+                    ? new CallException(
+                            UNREACHABLE,
+                            "the MCP server has not answered in time: check the network and `unibus who`, or raise --wait")
+                    : failureOf(e);
+        } finally {
+            isLate.complete(false);
         }
         Daemons.start("mcp-to-client", this::receive);
         Daemons.start("mcp-heartbeat", this::beat);

@@ -1,5 +1,6 @@
 package io.unibus.mcp.stdio;
 
+import io.unibus.mcp.Envelope;
 import java.util.Optional;
 
 /** The client's handshake, kept for the next server. A client of the revision 2026-07-28 has none. Thread-safe. */

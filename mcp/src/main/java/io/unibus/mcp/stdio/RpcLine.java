@@ -2,6 +2,7 @@ package io.unibus.mcp.stdio;
 
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
+import io.unibus.mcp.Envelope;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.unibus.mcp.stdio;
 
 import io.unibus.client.call.IncomingCall;
+import io.unibus.mcp.Envelope;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -18,9 +18,11 @@ final class SessionOpener implements AutoCloseable {
     /** For this time a failure also answers further requests, or each of those that have queued up would wait in turn. */
     private static final Duration FAILURE_HOLDS = Duration.ofMillis(250);
 
-    private static final String UNREACHABLE = "unreachable";
+    /** The time that an attempt gets however little patience is left, since the search for a worker alone takes a second. */
+    private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(5);
+
     private static final Set<String> PASSING = Set.of(
-            UNREACHABLE,
+            ClientSession.UNREACHABLE,
             CallException.NO_WORKER,
             CallException.UNKNOWN_SERVICE,
             CallException.BUSY,
@@ -58,7 +60,7 @@ final class SessionOpener implements AutoCloseable {
         }
         while (true) {
             try {
-                return attempt(handshake);
+                return attempt(handshake, start);
             } catch (RuntimeException e) {
                 CallException failure = asCallException(e);
                 if (!PASSING.contains(failure.code())
@@ -72,7 +74,7 @@ final class SessionOpener implements AutoCloseable {
         }
     }
 
-    private ClientSession attempt(Handshake handshake) throws InterruptedException {
+    private ClientSession attempt(Handshake handshake, long start) throws InterruptedException {
         RemoteServer server = servers.get();
         ClientSession session = new ClientSession(server.room().call(server.request()), receiver);
         latest = Optional.of(session);
@@ -80,7 +82,8 @@ final class SessionOpener implements AutoCloseable {
             if (closed.getCount() == 0) {
                 session.close();
             }
-            session.start();
+            Duration left = patience.minusNanos(System.nanoTime() - start);
+            session.start(left.compareTo(SHORTEST_ATTEMPT) > 0 ? left : SHORTEST_ATTEMPT);
             handshake.repeatIn(session);
             return session;
         } catch (CallException e) {
@@ -98,7 +101,7 @@ final class SessionOpener implements AutoCloseable {
             return new CallException(CallException.FAILED, problem.detail() + " (" + problem.code() + ")");
         }
         return new CallException(
-                e instanceof UnreachableException ? UNREACHABLE : CallException.FAILED,
+                e instanceof UnreachableException ? ClientSession.UNREACHABLE : CallException.FAILED,
                 Objects.requireNonNullElseGet(e.getMessage(), e::toString));
     }
 

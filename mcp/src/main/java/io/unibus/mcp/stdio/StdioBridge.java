@@ -2,6 +2,7 @@ package io.unibus.mcp.stdio;
 
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
+import io.unibus.mcp.Envelope;
 import io.unibus.mcp.RemoteServer;
 import java.io.IOException;
 import java.io.InputStream;

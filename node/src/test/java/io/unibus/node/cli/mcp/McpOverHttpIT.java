@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.gateway.loopback.Exchange;
 import io.unibus.gateway.loopback.LoopbackAddress;
@@ -17,9 +18,12 @@ import io.unibus.mcp.McpService;
 import io.unibus.mcp.RemoteServer;
 import io.unibus.mcp.http.HttpExposure;
 import io.unibus.mcp.http.HttpRelay;
+import io.unibus.node.TestNode;
 import io.unibus.node.cli.call.ServiceScene;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomPolicy;
 import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -32,10 +36,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -169,6 +175,65 @@ final class McpOverHttpIT {
                 .build();
 
         assertThat(http.send(request, BodyHandlers.ofByteArray()).body()).isEqualTo(body);
+    }
+
+    @Test
+    void bodiesShareOneLimitWhichKeepsNoSmallRequestOut() throws Exception {
+        expose(exchange -> exchange.respond(
+                200,
+                "text/plain",
+                Integer.toString(exchange.body().readAllBytes().length).getBytes(UTF_8)));
+        URI url = connect(scene.alice);
+        byte[] body = new byte[20_000];
+        HttpRequest.Builder chunked =
+                HttpRequest.newBuilder(url).POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)));
+
+        try (Socket first = new Socket(url.getHost(), url.getPort());
+                Socket second = new Socket(url.getHost(), url.getPort());
+                Socket third = new Socket(url.getHost(), url.getPort())) {
+            assertThat(announceLargestBody(first)).contains(" 100 ");
+            assertThat(announceLargestBody(second)).contains(" 100 ");
+
+            assertThat(announceLargestBody(third)).contains(" 503 ");
+            HttpResponse<String> refused = send(chunked);
+            assertThat(refused.statusCode()).isEqualTo(503);
+            assertThat(refused.headers().firstValue("Retry-After")).isPresent();
+            assertThat(refused.body()).contains("\"busy\"", "32 MiB");
+            assertThat(post(url).statusCode()).isEqualTo(200);
+        }
+
+        HttpResponse<String> later = send(chunked);
+        while (later.statusCode() == 503) {
+            later = send(chunked);
+        }
+        assertThat(later.body()).isEqualTo("20000");
+    }
+
+    /** Sends only the head of a request, and returns the status line of the answer. */
+    private static String announceLargestBody(Socket client) throws IOException {
+        String head = "POST /mcp HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\nContent-Length: "
+                + HttpRelay.LIMITS.bodyBytes() + "\r\n\r\n";
+        client.getOutputStream().write(head.getBytes(UTF_8));
+        return new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8)).readLine();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void requestWithoutANodeIsToldSo(@TempDir Path directory) throws Exception {
+        URI url;
+        try (TestNode node = TestNode.start(directory, Map.of())) {
+            UnibusClient client = UnibusClient.builder(node.http())
+                    .identity(Identity.generate(new SecureRandom()))
+                    .stateless()
+                    .connect();
+            opened.push(client);
+            url = connect(client.createRoom(Optional.empty(), RoomPolicy.DEFAULT, Optional.empty()));
+        }
+
+        HttpResponse<String> response = post(url);
+
+        assertError(response, 503, "no-worker");
+        assertThat(response.body()).contains("no node answers");
     }
 
     @Test

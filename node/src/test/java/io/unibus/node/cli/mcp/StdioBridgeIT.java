@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -235,6 +236,14 @@ final class StdioBridgeIT {
         opened.push(scene.alice.serve(http, call -> call.reply("")));
 
         assertThat(refusal(scene.alice, List.of(), "no-worker")).contains("exposed over HTTP", "add --http");
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void silentWorkerIsNotAwaitedBeyondThePatience() throws IOException {
+        opened.push(scene.bob.serve(offer(), call -> new CountDownLatch(1).await()));
+
+        assertThat(refusal(scene.alice, List.of(), "unreachable")).contains("--wait");
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.unibus.mcp.stdio;
+package io.unibus.mcp;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -15,13 +15,13 @@ import java.io.InputStream;
  * @param method empty in a response
  * @param requestId that of its params, or {@link Json#NULL}
  */
-record Envelope(Kind kind, Json id, String method, Json requestId) {
+public record Envelope(Kind kind, Json id, String method, Json requestId) {
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .build();
 
-    enum Kind {
+    public enum Kind {
         REQUEST,
         NOTIFICATION,
         RESULT,
@@ -31,7 +31,7 @@ record Envelope(Kind kind, Json id, String method, Json requestId) {
     }
 
     /** Reads a line. Of one that is no message, it keeps the id if it has come to that. */
-    static Envelope read(InputStream line) throws IOException {
+    public static Envelope read(InputStream line) throws IOException {
         Fields fields = new Fields();
         try (JsonParser parser = JSON.createParser(line)) {
             if (parser.nextToken() == JsonToken.START_OBJECT) {
@@ -45,24 +45,24 @@ record Envelope(Kind kind, Json id, String method, Json requestId) {
         }
     }
 
-    boolean isMessage() {
+    public boolean isMessage() {
         return kind != Kind.NO_JSON && kind != Kind.NO_JSON_RPC;
     }
 
-    boolean isRequest() {
+    public boolean isRequest() {
         return kind == Kind.REQUEST;
     }
 
-    boolean isResponse() {
+    public boolean isResponse() {
         return kind == Kind.RESULT || kind == Kind.ERROR;
     }
 
-    boolean isInitialize() {
+    public boolean isInitialize() {
         return isRequest() && method.equals("initialize");
     }
 
     /** Returns whether it says that the request {@link #requestId} needs no response. */
-    boolean isCancellation() {
+    public boolean isCancellation() {
         return method.equals("notifications/cancelled");
     }
 
