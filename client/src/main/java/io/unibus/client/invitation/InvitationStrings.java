@@ -12,7 +12,8 @@ import java.util.Optional;
  *
  * <p>Only the inviter admits joiners to a room, by its own record in the state directory. Every connected client of that
  * directory does so by itself: when it starts, and when a node tells it of a joiner. Refusals are a {@code ProblemException} with
- * the code {@code invitation-unknown}, {@code -expired}, {@code -used}, {@code -revoked}, {@code -void} or {@code -for-users}.
+ * the code {@code invitation-unknown}, {@code -expired}, {@code -used}, {@code -revoked}, {@code -void} or {@code -for-users};
+ * or {@code -own} for a string to a room that this identity has made.
  */
 public interface InvitationStrings {
     /**

@@ -185,6 +185,13 @@ public final class InvitationDesk implements InvitationStrings {
 
     @Override
     public Optional<Handle> redeem(InvitationString string) {
+        if (ledger.find(string.id()).isPresent()) { // it would spend a use that is meant for somebody else
+            throw new ProblemException(
+                    409,
+                    "invitation-own",
+                    "This identity made the invitation, which stays unused. On the inviter's machine, join with"
+                            + " another profile, as with --profile NAME.");
+        }
         return joiner.redeem(InvitationToken.parse(string.reveal()));
     }
 

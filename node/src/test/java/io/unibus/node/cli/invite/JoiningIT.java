@@ -96,6 +96,9 @@ final class JoiningIT {
         new Thread(waiting).start();
         String string = printed.get(30, TimeUnit.SECONDS);
 
+        CommandRun withTheInvitersProfile = run("join", "alice", string);
+        assertThat(withTheInvitersProfile.exitCode()).isEqualTo(1);
+        assertThat(withTheInvitersProfile.err()).contains("invitation-own", "--profile NAME");
         assertThat(done("join", "bob", string).out()).contains(" as bob, U", "member of team.chat");
         done("send team.chat Hello", "bob");
 
