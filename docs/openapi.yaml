@@ -1917,7 +1917,7 @@ components:
         time: { type: string, format: date-time }
         seconds: { type: integer, minimum: 1 }
         requests: { type: integer, description: "HTTP requests, without those for health, status, metrics and the console." }
-        refusals: { type: integer, description: "Answers with 401, 403 or 429, and logins and subscriptions that the bus refused." }
+        refusals: { type: integer, description: "Answers with 401, 403 or 429, with 503 to counted requests, and logins and subscriptions that the bus refused." }
         messages_in: { type: integer }
         messages_out: { type: integer }
         bytes_in: { type: integer }

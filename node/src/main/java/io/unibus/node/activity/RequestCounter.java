@@ -12,10 +12,12 @@ public final class RequestCounter {
 
     /** Counts an answer to a request for the route with this template. */
     public void count(String route, int status) {
-        if (!WATCHING.contains(route) && !route.startsWith("/console/") && !route.startsWith("/overview/")) {
+        boolean watches = WATCHING.contains(route) || route.startsWith("/console/") || route.startsWith("/overview/");
+        if (!watches) {
             requests.increment();
         }
-        if (status == 401 || status == 403 || status == 429) {
+        // To a probe or an open console, 503 only says how the node is.
+        if (status == 401 || status == 403 || status == 429 || (status == 503 && !watches)) {
             refusals.increment();
         }
     }

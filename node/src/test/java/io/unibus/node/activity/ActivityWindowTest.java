@@ -55,6 +55,16 @@ class ActivityWindowTest {
         assertThat(counter.refusals()).isEqualTo(1);
     }
 
+    @Test
+    void denialWithoutAQuorumIsARefusalUnlessTheRequestOnlyWatches() {
+        RequestCounter counter = new RequestCounter();
+        counter.count("/rooms", 503);
+        counter.count("/readyz", 503);
+        counter.count("/overview/rooms", 503);
+
+        assertThat(counter.refusals()).isEqualTo(1);
+    }
+
     private static Optional<AccountTraffic> messages(long count) {
         return Optional.of(new AccountTraffic(2, count, count, count, count));
     }
