@@ -219,13 +219,34 @@ class CliTest {
 
     @Test
     void statusKeepsTheReleasedLinesBelowItsVerdict() throws IOException {
-        byte[] status = """
+        assertThat(statusLines("""
                 {"ready":false,"checks":{"nats":"it restarts"},"bus_auth":"off","nats":{"address":"n:4222"},
                  "health":{"verdict":"not-ready","summary":"This node cannot serve now.","problems":[]},
                  "node":{"name":"n","version":"0.2.0","started_at":"2020-01-01T00:00:00Z"},
                  "store":{"kind":"kv","replicas":3},
                  "cluster":{"name":"c","quorum":true,"failure_tolerance":1,"nodes":[],"buckets":[]}}
-                """.getBytes(StandardCharsets.UTF_8);
+                """))
+                .startsWith("NOT READY: This node cannot serve now.")
+                .containsOnlyOnce(
+                        "not ok: nats: it restarts", "Cluster c: works, and survives the loss of 1 more node");
+    }
+
+    @Test
+    void statusOfANodeWithoutAVerdictHasTheReleasedOrder() throws IOException {
+        String headline = "Cluster c: works, and the loss of one more node stops it";
+        List<String> lines = statusLines("""
+                {"ready":true,"checks":{},"bus_auth":"off","nats":{"address":"n:4222"},
+                 "node":{"name":"n","version":"0.1.0-SNAPSHOT","started_at":"2020-01-01T00:00:00Z"},
+                 "store":{"kind":"kv","replicas":3},
+                 "cluster":{"name":"c","quorum":true,"failure_tolerance":0,"problems":["2 of 3 servers answer"]}}
+                """);
+
+        assertThat(lines.get(0)).startsWith("NODE");
+        assertThat(lines).containsOnlyOnce(headline).containsSequence("", headline, "  2 of 3 servers answer", "");
+    }
+
+    private List<String> statusLines(String answer) throws IOException {
+        byte[] status = answer.getBytes(StandardCharsets.UTF_8);
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         node.createContext("/", exchange -> {
             exchange.getResponseHeaders().set("Content-Type", "application/json");
@@ -236,9 +257,7 @@ class CliTest {
         node.start();
         try {
             String url = "http://127.0.0.1:" + node.getAddress().getPort();
-            assertThat(run("status", "--url", url).out().lines())
-                    .startsWith("NOT READY: This node cannot serve now.")
-                    .contains("not ok: nats: it restarts", "Cluster c: works, and survives the loss of 1 more node");
+            return run("status", "--url", url).out().lines().toList();
         } finally {
             node.stop(0);
         }

@@ -74,12 +74,12 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         if (json) {
             out().println(new String(answer, StandardCharsets.UTF_8));
         } else {
-            if (status.object("health").isPresent() || status.object("cluster").isPresent()) {
+            if (status.object("health").isPresent()) {
                 printSummary(status, out());
                 out().println();
             }
             printNode(asked, status);
-            status.object("cluster").ifPresent(this::printCluster);
+            status.object("cluster").ifPresent(cluster -> printCluster(status, cluster));
             status.object("histories").ifPresent(histories -> HealthPrinter.printHistories(histories, out()));
             if (denials) {
                 printDenials(status);
@@ -163,9 +163,14 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
         printLine("Backups in " + backup.requiredString("directory") + ", " + last);
     }
 
-    private void printCluster(JsonObject cluster) {
+    private void printCluster(JsonObject status, JsonObject cluster) {
         out().println();
-        printLine(headline(cluster));
+        if (status.object("health").isPresent()) {
+            printLine(headline(cluster));
+        } else { // no verdict above has named the problems
+            printSummary(status, out());
+            out().println();
+        }
         TextTable nodes = new TextTable("NODE", "SEEN", "VERSION", "BUS-AUTH", "HTTP", "STARTED");
         for (JsonObject node : cluster.objects("nodes")) {
             nodes.row(
