@@ -92,6 +92,18 @@ final class ClusterHttpTest {
     }
 
     @Test
+    void theReasonOfANodeThatCannotDecideIsNotHiddenByOneThatIsGone() {
+        first.answerWith(
+                "GET /status", 503, "application/problem+json", "{\"code\":\"quorum-unconfirmed\",\"status\":503}");
+        second.close();
+
+        assertThatExceptionOfType(UnreachableException.class)
+                .isThrownBy(() -> client.request("GET", "/status", new byte[0]))
+                .withMessageStartingWith(first.url() + " answers: ")
+                .withMessageContainingAll("quorum-unconfirmed", "cannot connect to " + second.url());
+    }
+
+    @Test
     void aRefusalIsFinal() throws IOException {
         FakeNode refusing = FakeNode.start();
         try (refusing) {

@@ -127,16 +127,18 @@ public final class ClusterHttp {
 
     private <T> T tryNodes(Function<NodeHttp, T> request) {
         Optional<ClientException> failure = Optional.empty();
+        String answered = ""; // says more than the silence of the others, as when the quorum is lost
         for (NodeHttp node : orderedNodes()) {
             try {
                 return request.apply(node);
             } catch (UnreachableException e) {
-                failure = Optional.of(e);
+                failure = Optional.of(answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
                 putLast(node);
             } catch (ProblemException e) {
                 if (e.status() != UNAVAILABLE) {
                     throw e;
                 }
+                answered = node.url() + " answers: " + e.getMessage() + "; and ";
                 // A migration is final only if no other node may answer later.
                 failure = ClientFailures.isMigration(e) && failure.isPresent() ? failure : Optional.of(e);
                 putLast(node);
