@@ -52,6 +52,21 @@ async function showsMarkupAsTyped(page) {
   await page.unrouteAll({ behavior: 'wait' });
 }
 
+/** A leader calls a dead replica current for some seconds, and one that catches up not current. */
+async function tellsMissingReplicasFromThoseBehind(page) {
+  const replicas = [
+    { name: 'dead', current: true, offline: false, lag: 0 },
+    { name: 'far', current: false, offline: false, lag: 182, last_sequence: 18 },
+    { name: 'near', current: false, offline: false, lag: 0, last_sequence: 200 },
+  ];
+  const nodes = replicas.map(({ name }) => ({ name, alive: true }));
+  const cluster = { name: 'c', quorum: true, failure_tolerance: 0, nodes, buckets: [{ name: 'UNIBUS_rooms', quorum: true, replicas }] };
+  await page.route('**/status', async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), cluster } }));
+  await askNow(page);
+  await page.getByRole('row', { name: 'rooms missing 182 behind behind' }).waitFor();
+  await page.unrouteAll({ behavior: 'wait' });
+}
+
 async function givesNothingToAnotherOrigin(open) {
   const server = createServer((_, answer) => answer.setHeader('Content-Type', 'text/html').end(`<iframe src="${node}/"></iframe>`));
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -103,6 +118,7 @@ await withBrowser(async (open) => {
   page.on('request', (request) => methods.add(request.method()));
   await showsVerdictAndLists(page);
   await showsMarkupAsTyped(page);
+  await tellsMissingReplicasFromThoseBehind(page);
   await givesNothingToAnotherOrigin(open);
   await keepsFocusAndSelectionWhenARoomComes(page);
   await saysThatItLostItsNode(page);

@@ -2,7 +2,7 @@
 
 /** @typedef {{severity: 'critical' | 'warning', kind: string, text: string, advice?: string}} Problem */
 /** @typedef {{verdict: string, summary: string, problems: Problem[]}} Health */
-/** @typedef {{name: string, current: boolean, offline: boolean, lag: number}} Replica */
+/** @typedef {{name: string, current: boolean, offline: boolean, lag: number, last_sequence?: number}} Replica */
 /** @typedef {{leader?: string, quorum: boolean, replicas: Replica[]}} Group */
 /**
  * @typedef {{name: string, alive: boolean, answers?: boolean, version?: string, links?: string[], leads_histories?: number}} Member

@@ -55,11 +55,11 @@ function replica({ replicas, leader }, name) {
   if (!found) {
     return quiet('none');
   }
-  if (found.offline || !found.current) {
+  if (found.offline || found.last_sequence === undefined) {
     return state('critical', 'missing');
   }
-  if (found.lag > 0) {
-    return state('warning', `${number(found.lag)} behind`);
+  if (found.lag > 0 || !found.current) {
+    return state('warning', found.lag > 0 ? `${number(found.lag)} behind` : 'behind');
   }
   return html('span', { class: 'state' }, sign('good'), name === leader ? 'leads' : html('span', { class: 'unseen' }, 'current'));
 }
