@@ -38,7 +38,9 @@ asyncio.run(main())
 """
 
 INTERRUPTED_PROGRAM = """
-import asyncio, contextlib, sys, unibus
+import asyncio, contextlib, signal, sys, unibus
+
+signal.signal(signal.SIGINT, signal.default_int_handler)  # a shell's background job inherits that it is ignored
 
 async def main():
     async with unibus.connect() as bus:
