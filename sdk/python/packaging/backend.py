@@ -7,7 +7,7 @@ import tarfile
 import zipfile
 from pathlib import Path
 
-VERSION = "0.2.0"
+VERSION = "0.3.0"
 
 _ROOT = Path(__file__).resolve().parent.parent
 _NAME = f"unibus-{VERSION}"
