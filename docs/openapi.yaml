@@ -1150,7 +1150,7 @@ paths:
       operationId: activity
       tags: [operations]
       summary: The traffic of the node in the last 15 minutes
-      description: Needs no authentication from the host itself; from other hosts only for admins.
+      description: For this host and admins, like `/status`.
       security: [{}, { callerByName: [] }]
       responses:
         "200":
@@ -1172,7 +1172,7 @@ paths:
       tags: [operations]
       summary: The lines of the node's audit log, newest first
       description: |
-        Needs no authentication from the host itself; from other hosts only for admins. One request reads at most 4 MiB of the
+        For this host and admins, like `/status`. One request reads at most 4 MiB of the
         log, so a page can be short or empty and still have `next`.
       security: [{}, { callerByName: [] }]
       parameters:
@@ -1228,7 +1228,7 @@ paths:
       operationId: safeToStop
       tags: [operations]
       summary: Whether every bucket and history keeps its quorum without a node
-      description: For the host itself and admins. The servers are asked anew; a replica that is missing or behind does not count.
+      description: For this host and admins, like `/status`. The servers are asked anew; a replica that is missing or behind does not count.
       security: [{}, { callerByName: [] }]
       responses:
         "200":
@@ -1258,7 +1258,9 @@ paths:
       operationId: status
       tags: [operations]
       summary: The state of the node
-      description: Needs no authentication from the host itself; from other hosts only for admins.
+      description: >-
+        For this host and admins. If the node has an admin listener, as with `--http-names` or `--admin`, only requests to that
+        listener count as those of this host.
       security: [{}, { callerByName: [] }]
       parameters:
         - $ref: "#/components/parameters/ApiLevel"
@@ -1281,7 +1283,7 @@ paths:
       operationId: metrics
       tags: [operations]
       summary: The metrics of the node
-      description: Needs no authentication from the host itself; from other hosts only for admins, or with the token of `--metrics-token`.
+      description: For this host and admins, like `/status`, and for clients with the token of `--metrics-token`.
       security: [{}, { callerByName: [] }, { metricsToken: [] }]
       responses:
         "200":
@@ -1338,7 +1340,7 @@ paths:
       operationId: console
       tags: [operations]
       summary: The console
-      description: The state of the node, for a browser. Needs no authentication from the host itself; from other hosts only for admins.
+      description: The state of the node, for a browser. For this host and admins, like `/status`.
       security: [{}, { callerByName: [] }]
       responses:
         "200":

@@ -10,7 +10,7 @@ record BucketStatus(String name, Optional<String> leader, boolean quorum, boolea
 
     /** Returns the buckets as that node sees them; an empty list when it shows none. */
     static List<BucketStatus> of(ClusterNode node) {
-        Http.Answer answer = Http.get(node.url(), "/status");
+        Http.Answer answer = Http.get(node.hostUrl(), "/status");
         if (answer.status() != 200) {
             return List.of();
         }

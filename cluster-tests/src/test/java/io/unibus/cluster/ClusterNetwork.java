@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The network of one cluster: the addresses of its nodes, which are numbered from 1, and the faults of the paths
@@ -9,6 +10,7 @@ import java.util.List;
  */
 interface ClusterNetwork {
     int HTTP_PORT = 8420;
+    int ADMIN_PORT = 9420;
     int NATS_PORT = 4222;
     int CLUSTER_PORT = 6222;
 
@@ -23,6 +25,11 @@ interface ClusterNetwork {
 
     /** Returns the URL at which the test reaches the HTTP of a node, also when it is cut off from the other nodes. */
     URI url(int node);
+
+    /** Returns the URL at which the test reaches {@link #ADMIN_PORT} of a node; empty if its nodes need no admin listener. */
+    default Optional<URI> adminUrl(int node) {
+        return Optional.empty();
+    }
 
     /**
      * Returns the address at which the test reaches the nats-server of a node, also when it is cut off from the other

@@ -35,6 +35,9 @@ final class ClusterNode {
         option("--name", name());
         option("--cluster", network.clusterAddress(number));
         option("--store", "kv");
+        if (network.adminUrl(number).isPresent()) {
+            option("--admin", network.host(number) + ":" + ClusterNetwork.ADMIN_PORT);
+        }
     }
 
     int number() {
@@ -48,6 +51,11 @@ final class ClusterNode {
     /** Returns the URL of its HTTP, which stays the same when the node is started again. */
     URI url() {
         return network.url(number);
+    }
+
+    /** Returns the URL at which the test counts as the node's host, and so may read status and metrics. */
+    URI hostUrl() {
+        return network.adminUrl(number).orElseGet(this::url);
     }
 
     /**

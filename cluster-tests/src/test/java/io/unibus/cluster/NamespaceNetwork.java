@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -112,10 +113,11 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
         }
     }
 
-    /** Starts the relays to the HTTP and the nats-server of a node. */
+    /** Starts the relays to both HTTP listeners and the nats-server of a node. */
     private void openDoors(int node) {
         Map<Path, Integer> doors = Map.of(
                 directory.resolve(node + "h"), HTTP_PORT,
+                directory.resolve(node + "a"), ADMIN_PORT,
                 directory.resolve(node + "n"), NATS_PORT);
         List<String> command = new ArrayList<>(on(node));
         command.addAll(
@@ -160,6 +162,11 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
     @Override
     public URI url(int node) {
         return outside.url(node);
+    }
+
+    @Override
+    public Optional<URI> adminUrl(int node) {
+        return Optional.of(URI.create("http://" + outside.host(node) + ":" + ADMIN_PORT));
     }
 
     @Override

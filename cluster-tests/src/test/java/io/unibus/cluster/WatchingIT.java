@@ -80,7 +80,7 @@ final class WatchingIT {
         }
     }
 
-    /** Makes the admin a stranger: a node takes a request for a loopback address as that of its own host. */
+    /** Makes the admin a stranger: a node without names takes a request from loopback as that of its own host. */
     private void giveNames(Cluster cluster) throws IOException {
         StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n");
         for (ClusterNode node : cluster.nodes()) {

@@ -16,7 +16,7 @@ import org.slf4j.event.Level;
  * @param httpNames the names at which clients may reach this node besides its address: host and port, or host for the
  *     scheme's default port
  * @param busOrigins the sites, besides the node's own, whose pages may connect to the bus
- * @param admin the additional loopback address for this host's own commands; empty when {@code http} serves them
+ * @param admin the only address at which this host needs no authentication; empty when that is {@code http}
  * @param metricsToken lets whoever shows it read the metrics
  * @param natsNames the addresses at which others reach the port {@code nats}
  * @param cluster empty for a standalone node

@@ -354,10 +354,11 @@ public final class NodeConfigLoader {
 
     /**
      * Returns the default of {@code --admin}: a free port of loopback when {@code http} is not reachable through
-     * loopback.
+     * loopback, or has public names. With such names, a request from loopback may be a forwarded one.
      */
-    private static Optional<HostPort> defaultAdminListener(HostPort http) {
-        return LoopbackAddresses.contains(http) || http.isWildcard()
+    private Optional<HostPort> defaultAdminListener(HostPort http) {
+        boolean includesLoopback = LoopbackAddresses.contains(http) || http.isWildcard();
+        return includesLoopback && values.get(NodeOption.HTTP_NAMES).isEmpty()
                 ? Optional.empty()
                 : Optional.of(new HostPort("127.0.0.1", 0));
     }

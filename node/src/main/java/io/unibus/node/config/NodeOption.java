@@ -28,9 +28,9 @@ public enum NodeOption {
     BUS_ORIGINS("ORIGIN,...", "none", "Other sites whose pages may connect to /bus, such as https://app.example."),
     ADMIN(
             "HOST:PORT",
-            "a free port of 127.0.0.1 where --http does not include it",
+            "a free port of 127.0.0.1 with --http-names, or if --http excludes loopback",
             "Second HTTP address for this host only, on loopback and without TLS: for status, metrics, console and"
-                    + " commands."),
+                    + " commands. With it, --http treats no request as local."),
     METRICS_TOKEN(
             "FILE",
             "none",

@@ -7,6 +7,7 @@ import io.undertow.server.handlers.HttpContinueReadHandler;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
+import io.unibus.node.http.exchange.HostAccess;
 import io.unibus.node.http.exchange.OwnAuthorities;
 import io.unibus.node.http.transport.AcceptGate;
 import io.unibus.node.http.transport.AddressQuota;
@@ -57,7 +58,7 @@ public final class HttpServer implements AutoCloseable {
 
     /**
      * @param names the names that clients may use for this node, besides its address
-     * @param admin the address of a second listener, for this host only and without TLS
+     * @param admin the address of a second listener, without TLS; if there is one, only its requests can count as local
      * @param tls the TLS context of the main listener; empty for plain HTTP
      */
     HttpServer(
@@ -93,18 +94,7 @@ public final class HttpServer implements AutoCloseable {
         try {
             listeners = openListeners();
         } catch (IOException e) {
-            if (e instanceof BindException) {
-                throw new FatalException(
-                        ExitCode.UNAVAILABLE,
-                        "cannot listen for HTTP on " + listen + " (" + e.getMessage()
-                                + "): stop what uses that address, or choose another with --http HOST:PORT",
-                        e);
-            }
-            throw new FatalException(
-                    ExitCode.CONFIGURATION,
-                    "cannot listen for HTTP on " + listen + " (" + e.getMessage()
-                            + "): choose another address with --http HOST:PORT",
-                    e);
+            throw cannotListen(listen, "--http", e);
         }
         gate = new AcceptGate(listeners.infos());
         gate.start();
@@ -114,16 +104,33 @@ public final class HttpServer implements AutoCloseable {
         HttpListeners opened = new HttpListeners(
                 IO_THREADS, WORKER_THREADS, new AddressQuota(MAX_CONNECTIONS / 4), httpOptions(), socketOptions());
         try {
-            opened.open(listen, tls, handler(listen, new OwnAuthorities(scheme, listen, names)));
-            if (admin.isPresent()) {
-                HostPort own = admin.get();
-                opened.open(own, Optional.empty(), handler(own, new OwnAuthorities("http", own, List.of())));
-            }
+            HttpHandler main = handler(listen, new OwnAuthorities(scheme, listen, names));
+            opened.open(listen, tls, admin.isPresent() ? main : new HostAccess(main));
+            admin.ifPresent(address -> openAdminListener(opened, address));
             return opened;
         } catch (IOException | RuntimeException e) {
             opened.close();
             throw e;
         }
+    }
+
+    private void openAdminListener(HttpListeners opened, HostPort address) {
+        HttpHandler handler = handler(address, new OwnAuthorities("http", address, List.of()));
+        try {
+            opened.open(address, Optional.empty(), new HostAccess(handler));
+        } catch (IOException e) {
+            throw cannotListen(address, "--admin", e);
+        }
+    }
+
+    private static FatalException cannotListen(HostPort address, String option, IOException cause) {
+        boolean isTaken = cause instanceof BindException;
+        String advice = isTaken ? "stop what uses that address, or choose another" : "choose another address";
+        return new FatalException(
+                isTaken ? ExitCode.UNAVAILABLE : ExitCode.CONFIGURATION,
+                "cannot listen for HTTP on %s (%s): %s with %s HOST:PORT"
+                        .formatted(address, cause.getMessage(), advice, option),
+                cause);
     }
 
     private OptionMap httpOptions() {

@@ -175,6 +175,14 @@ class NodeConfigTest {
         assertThat(load(flags, NO_ENVIRONMENT).admin().map(HostPort::toString)).isEqualTo(Optional.ofNullable(admin));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1:80", "0.0.0.0:80", "[::]:80", "192.168.1.5:80"})
+    void nodeWithPublicNamesHasAnAdminListener(String http) {
+        Map<NodeOption, String> flags = Map.of(NodeOption.HTTP, http, NodeOption.INSECURE, "true");
+        assertThat(load(flags, Map.of("UNIBUS_HTTP_NAMES", "bus.example")).admin())
+                .contains(new HostPort("127.0.0.1", 0));
+    }
+
     @Test
     void nobodyElseIsServedAsTheHost() {
         assertThat(load(Map.of(NodeOption.ADMIN, "127.0.0.1:9420"), NO_ENVIRONMENT)

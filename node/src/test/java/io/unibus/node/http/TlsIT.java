@@ -88,7 +88,8 @@ final class TlsIT {
         assertThat(bus).startsWith("tls://127.0.0.1:");
         SSLContext trust = TrustedCa.contextOf(ca());
         assertThat(get(trust, "/readyz").statusCode()).isEqualTo(200);
-        JsonObject tls = JsonObject.parse(get(trust, "/status").body().getBytes(StandardCharsets.UTF_8))
+        assertThat(get(trust, "/status").statusCode()).isEqualTo(401);
+        JsonObject tls = JsonObject.parse(new StatusClient(URI.create(adminUrl()), Optional.empty()).status())
                 .object("tls")
                 .orElseThrow();
         assertThat(tls.requiredString("mode")).isEqualTo("auto");
@@ -109,9 +110,7 @@ final class TlsIT {
     @Test
     void adminListenerServesTheHostWithoutTls() throws Exception {
         start(Map.of(NodeOption.TLS, "auto", NodeOption.BUS_AUTH, "enforce", NodeOption.ADMIN, "127.0.0.1:0"));
-        String admin = DataDirectory.findRunning(directory.resolve("data"))
-                .flatMap(DataDirectory.RunningNode::admin)
-                .orElseThrow();
+        String admin = adminUrl();
         HttpClient client = HttpClient.newHttpClient();
         for (String path : List.of("/status", "/metrics", "/")) {
             assertThat(client.send(
@@ -386,6 +385,12 @@ final class TlsIT {
         String ready = starting.start();
         http = URI.create(ready.replaceFirst(".* http=(\\S+) .*", "$1"));
         bus = ready.replaceFirst(".* nats=(\\S+) .*", "$1");
+    }
+
+    private String adminUrl() {
+        return DataDirectory.findRunning(directory.resolve("data"))
+                .flatMap(DataDirectory.RunningNode::admin)
+                .orElseThrow();
     }
 
     private Path ca() throws IOException {

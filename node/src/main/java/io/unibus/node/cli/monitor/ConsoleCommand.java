@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
             "Watch a node and its cluster in a browser, as an admin on any machine.",
             "",
             "Prints a link that works once, and serves the page until Ctrl-C. It only reads, and asks another node when"
-                    + " one is lost. On a node's host, open the node's own URL instead: that works without a quorum too."
+                    + " one is lost. On a node's host, open the node's admin listener instead, or its own URL if it has"
+                    + " none: that works without a quorum too."
         },
         footer = {
             "",

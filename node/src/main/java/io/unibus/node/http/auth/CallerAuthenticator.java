@@ -43,6 +43,10 @@ public final class CallerAuthenticator {
             "too-many-requests",
             "Too many requests from this address in the name of this endpoint had no valid signature: wait a minute.");
 
+    private static final String USE_ADMIN_LISTENER =
+            "On the node's host, use its admin listener (--admin) instead of this"
+                    + " port: commands find it with --data-dir, and its URL is in the node's log and in node.json.";
+
     private final ControlPlane controlPlane;
     private final DenialCounter denials;
     private final MinuteCounter failures;
@@ -115,8 +119,20 @@ public final class CallerAuthenticator {
      * @throws ProblemException 401, 403 or 429 when it does not
      */
     public void requireLoopbackOrAdmin(RouteRequest request) {
-        if (!request.isFromLoopback() && !identify(request).isAdmin()) {
+        if (!request.isFromHost() && !identifyOperator(request).isAdmin()) {
             throw new ProblemException(ProblemMapper.of(new Rejection.AdminOnly()));
+        }
+    }
+
+    /** Returns the caller like {@link #identify}, and tells one that may be on this host where it needs no identity. */
+    private AdmittedCaller identifyOperator(RouteRequest request) {
+        try {
+            return identify(request);
+        } catch (ProblemException e) {
+            if (e.problem().status() == 401 && request.looksLocal()) {
+                throw new ProblemException(e.problem().withAdvice(USE_ADMIN_LISTENER));
+            }
+            throw e;
         }
     }
 

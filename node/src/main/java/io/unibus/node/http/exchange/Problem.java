@@ -19,6 +19,11 @@ public record Problem(int status, String code, String detail, Consumer<JsonWrite
         return new Problem(status, code, detail, json -> {});
     }
 
+    /** Returns this problem with a further sentence in its detail. */
+    public Problem withAdvice(String advice) {
+        return new Problem(status, code, detail + " " + advice, facts);
+    }
+
     public HttpAnswer answer() {
         HttpAnswer answer = new HttpAnswer(
                 status, HttpAnswer.PROBLEM, level -> JsonWriter.object(level, this::writeFields), Map.of());

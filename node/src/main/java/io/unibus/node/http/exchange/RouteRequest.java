@@ -122,11 +122,16 @@ public final class RouteRequest {
         return body;
     }
 
+    /** Returns whether the request counts as local: it looks so, and came to the listener with {@link HostAccess}. */
+    public boolean isFromHost() {
+        return HostAccess.covers(exchange) && looksLocal();
+    }
+
     /**
-     * Returns whether the request comes from this host and not through a proxy: from a loopback address, for a loopback
-     * {@code Host}, and without a field that proxies add.
+     * Returns whether the request is from a loopback address, for a loopback {@code Host}, and without a field that proxies
+     * add. Any client of a forwarded port can send such a request.
      */
-    public boolean isFromLoopback() {
+    public boolean looksLocal() {
         @Nullable InetSocketAddress source = exchange.getSourceAddress();
         return source != null
                 && source.getAddress().isLoopbackAddress()

@@ -315,11 +315,8 @@ public final class ApiRoutes {
             if (problem.status() != 401) {
                 throw e;
             }
-            throw new ProblemException(Problem.of(
-                    401,
-                    problem.code(),
-                    problem.detail()
-                            + " Or send the token from the file of --metrics-token, as Authorization: Bearer TOKEN."));
+            throw new ProblemException(problem.withAdvice(
+                    "Or send the token from the file of --metrics-token, as Authorization: Bearer TOKEN."));
         }
     }
 
