@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Opens a state directory that a release really wrote. No node runs, so nothing can be fetched anew. */
 final class ReleasedStateDirectoryTest {
     @ParameterizedTest
-    @ValueSource(strings = "0.1")
+    @ValueSource(strings = {"0.1", "0.2"})
     void directoryHasTheChainsThatItsPeerSigned(String version, @TempDir Path directory) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         List<ReleaseFixture.Answer> chains = fixture.answers().stream()

@@ -1,21 +1,31 @@
 package io.unibus.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
 import io.unibus.client.From;
+import io.unibus.client.Identity;
 import io.unibus.client.MessageHistory;
+import io.unibus.client.ProblemException;
+import io.unibus.client.Profile;
 import io.unibus.client.RoomMessage;
 import io.unibus.client.RoomSecret;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.invitation.InvitationInfo;
+import io.unibus.client.invitation.InvitationString;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.keys.KeyLogin;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Handle;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
@@ -28,6 +38,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +55,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>{@code node/src/test/resources/releases} has what a release really stored, with its snapshots and responses.
  * {@code dev/make-release-fixtures VERSION COMMIT} makes these archives, and this test opens them: add each release
- * here and in {@code ReleasedStateDirectoryTest}. The messages of 0.1 expire in December 2036.
+ * here and in {@code ReleasedStateDirectoryTest}. The messages of 0.1 and 0.2 expire in December 2036.
  * {@code ReleasedExamplesIT} runs the examples of 0.0.
  */
 final class ReleasedDataIT {
@@ -57,7 +68,7 @@ final class ReleasedDataIT {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv"})
+    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv"})
     void nodeHasTheRecordsOfTheRelease(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -68,7 +79,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv"})
+    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv"})
     void snapshotsAreImportedWhole(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -80,7 +91,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1"})
+    @CsvSource({"0.0", "0.1", "0.2"})
     void commandsReadADatabaseBeforeTheFirstStartAndLeaveItAsItIs(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         Path database = fixture.dataDir().resolve("unibus.db");
@@ -97,7 +108,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1"})
+    @CsvSource({"0.0", "0.1", "0.2"})
     void bucketsAreRescuedBeforeTheFirstStart(String version) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -138,12 +149,10 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1, sqlite", "0.1, kv"})
+    @CsvSource({"0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv"})
     void peerReadsTheHistoryAndGoesOnAtItsSavedPosition(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
-        List<String> stored = Files.readAllLines(directory.resolve("history.jsonl")).stream()
-                .map(line -> describe(json(line)))
-                .toList();
+        List<String> stored = storedMessages();
 
         try (TestNode node = fixture.startNode();
                 UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
@@ -188,12 +197,96 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1"})
+    @CsvSource({"0.1", "0.2"})
     void clusterKeyGivesTheSameAuthority(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
         assertThat(run("ca --cluster-key " + fixture.dataDir().resolve("cluster.key")))
                 .isEqualTo(Files.readString(directory.resolve("ca.pem")).strip());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.2, sqlite", "0.2, kv"})
+    void profileJobsAndInvitationRemainUsable(String version, String store) throws IOException {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+
+        try (TestNode node = fixture.startNode()) {
+            assertJobsContinue(node);
+            assertInvitationHolds(fixture, node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.2, kv"})
+    void snapshotRestoresMessagesJobsAndInvitation(String version, String store) throws IOException {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        Path restored = directory.resolve("restored");
+
+        run("snapshot import " + fixture.snapshot() + " --data-dir " + restored);
+
+        try (TestNode node = TestNode.start(restored, Map.of());
+                UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"));
+                MessageHistory history = bob.room("team.log").history(From.beginning())) {
+            assertThat(history).map(message -> describe(message)).isEqualTo(storedMessages());
+            assertJobsContinue(node);
+            assertInvitationHolds(fixture, node);
+        }
+    }
+
+    private List<String> storedMessages() throws IOException {
+        return Files.readAllLines(directory.resolve("history.jsonl")).stream()
+                .map(line -> describe(json(line)))
+                .toList();
+    }
+
+    /** Asserts that finished jobs keep their outcomes, and that a worker takes the open ones. */
+    private void assertJobsContinue(TestNode node) throws IOException {
+        Path profile = directory.resolve("people/erin");
+        assertThat(run("job list team.jobs --json --profile " + profile + " --url " + node.http()))
+                .isEqualTo(Files.readString(directory.resolve("jobs.json")).strip());
+
+        try (UnibusClient erin = UnibusClient.builder(Profile.load(profile).update(List.of(node.http()), List.of()))
+                .connect()) {
+            JobQueue jobs = erin.room("team.jobs").jobs();
+            jobs.work("shout", job -> job.reply(job.text() + ", attempt " + job.attempt()));
+
+            assertThat(resultOf(jobs, "waiting")).isEqualTo("waiting, attempt 1");
+            assertThat(resultOf(jobs, "running")).startsWith("running, attempt").doesNotEndWith(" 1");
+            assertThat(resultOf(jobs, "done")).isEqualTo("DONE");
+            assertThatThrownBy(() -> resultOf(jobs, "failed"))
+                    .isInstanceOfSatisfying(
+                            CallException.class, e -> assertThat(e.code()).isEqualTo(CallException.FAILED));
+            assertThat(jobs.list()).hasSize(4);
+        }
+    }
+
+    private static String resultOf(JobQueue jobs, String key) {
+        return jobs.submit(JobRequest.to("shout").key(key)).await(PATIENCE).text();
+    }
+
+    /** Asserts that the invitation admits its joiner. No invitation lasts more than a year: after that it must be refused. */
+    private void assertInvitationHolds(ReleaseFixture fixture, TestNode node) throws IOException {
+        InvitationString invitation = InvitationString.parse(Files.readString(directory.resolve("invitation.txt")));
+        Identity.create(fixture.seed("frank"));
+
+        try (UnibusClient alice = UnibusClient.connect(node.http(), fixture.seed("alice"));
+                UnibusClient frank = UnibusClient.connect(node.http(), fixture.seed("frank"))) {
+            assertThat(invitation.room()).contains(alice.room("team.jobs").id());
+            assertThat(alice.invitationStrings().list())
+                    .map(InvitationInfo::id)
+                    .hasSize(2)
+                    .contains(invitation.id());
+            if (invitation.expiresAt().isAfter(Instant.now())) {
+                assertThat(frank.invitationStrings().redeem(invitation)).contains(new Handle("frank"));
+                assertThat(frank.invitationStrings().awaitAdmission(invitation, PATIENCE))
+                        .isTrue();
+            } else {
+                assertThatThrownBy(() -> frank.invitationStrings().redeem(invitation))
+                        .isInstanceOfSatisfying(
+                                ProblemException.class,
+                                e -> assertThat(e.code()).isEqualTo("invitation-expired"));
+            }
+        }
     }
 
     private void assertSameAnswers(ReleaseFixture fixture, TestNode node) throws Exception {
