@@ -3,11 +3,13 @@ package io.unibus.node.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.client.ApiList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests which changes of a type count as breaks. Each nested type stands for a version of {@link Released}. */
@@ -42,6 +44,15 @@ public final class ApiListTest {
     }
 
     interface Hidden {}
+
+    @Test
+    void argumentMayBecomeOptionalButNotRequired() {
+        ApiList list = ApiList.parse("send\n  0.2 must pass room\n  0.2 returns None\n");
+        SortedSet<String> lines = new TreeSet<>(List.of("must pass text", "returns None"));
+
+        assertThat(list.breaks(new TreeMap<>(Map.of("send", lines, "added", lines))))
+                .containsExactly("send has a new required argument: programs must pass text");
+    }
 
     @Test
     void changedSignatureIsABreak() {

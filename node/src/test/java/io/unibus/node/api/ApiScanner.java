@@ -1,5 +1,6 @@
 package io.unibus.node.api;
 
+import io.unibus.client.ApiList;
 import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
@@ -34,12 +35,9 @@ import java.util.stream.Stream;
 /**
  * Describes what programs can use of some types, and of all types of unibus that their signatures lead to. A type is a
  * set of lines, chosen so that a compatible change only adds lines, except for those that begin with
- * {@value #MUST_IMPLEMENT}. The members of the JDK's own types are left out, since they differ between its versions.
+ * {@value ApiList#MUST_IMPLEMENT}. The members of the JDK's own types are left out, since they differ between its versions.
  */
 final class ApiScanner {
-    static final String CAN_BE_EXTENDED = "can be extended";
-    static final String MUST_IMPLEMENT = "must implement ";
-
     private static final String OWN = "io.unibus.";
     private static final Pattern PLAIN_PREFIX = Pattern.compile("\\b(java\\.(lang|util)\\.(?=[A-Z])|io\\.unibus\\.)");
     private static final Set<String> OF_EVERY_OBJECT =
@@ -110,10 +108,10 @@ final class ApiScanner {
         visible(type.getDeclaredConstructors()).forEach(constructor -> lines.add(signature(constructor, "new")));
         addMembers(type, lines);
         if (canBeExtended(type)) {
-            lines.add(CAN_BE_EXTENDED);
+            lines.add(ApiList.CAN_BE_EXTENDED);
             Stream.concat(Arrays.stream(type.getMethods()), visible(type.getDeclaredMethods()))
                     .filter(method -> Modifier.isAbstract(method.getModifiers()))
-                    .forEach(method -> lines.add(MUST_IMPLEMENT + method.getName() + parameters(method)));
+                    .forEach(method -> lines.add(ApiList.MUST_IMPLEMENT + method.getName() + parameters(method)));
         }
         Arrays.stream(type.getDeclaredClasses()).filter(ApiScanner::isOffered).forEach(pending::add);
         lines.removeAll(OF_EVERY_OBJECT);

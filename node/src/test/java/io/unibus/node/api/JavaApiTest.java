@@ -2,36 +2,48 @@ package io.unibus.node.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.ApiList;
 import io.unibus.client.UnibusClient;
 import io.unibus.embeddednats.NatsServer;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.SortedSet;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Holds the public API of the libraries to its committed list, whose head says how to write it anew. */
 final class JavaApiTest {
-    private static final Path LIST = Path.of("../api/java.txt");
+    private static final String LIST = "java.txt";
 
     @Test
     void apiKeepsWhatWasReleasedAndIsListed() throws Exception {
+        ApiList.assertListed(LIST, ApiScanner.scan(libraryTypes()));
+    }
+
+    /** Covers all that an import with a star brings in, and so also the types of the protocol that are not API. */
+    @Test
+    void noNewPublicTypeHasTheSimpleNameOfAReleasedOne() throws Exception {
+        ApiList list = ApiList.read(LIST);
+        Map<Boolean, List<Class<?>>> byRelease = Stream.concat(
+                        libraryTypes().stream(), ApiScanner.typesBeside(Endpoint.class).stream())
+                .filter(type -> type.getEnclosingClass() == null)
+                .collect(Collectors.partitioningBy(type -> list.isReleased(type.getName())));
+        List<String> released = byRelease.getOrDefault(true, List.of()).stream()
+                .map(Class::getSimpleName)
+                .toList();
+
+        assertThat(released).contains("User");
+        assertThat(byRelease.get(false))
+                .filteredOn(type -> released.contains(type.getSimpleName()))
+                .as("Types that make a name ambiguous for programs that import two packages with a star. Rename them")
+                .isEmpty();
+    }
+
+    private static List<Class<?>> libraryTypes() throws Exception {
         List<Class<?>> types = new ArrayList<>(ApiScanner.typesBeside(UnibusClient.class));
         types.addAll(ApiScanner.typesBeside(NatsServer.class));
-        SortedMap<String, SortedSet<String>> api = ApiScanner.scan(types);
-        ApiList list = ApiList.parse(Files.readString(LIST));
-
-        assertThat(list.breaks(api))
-                .as(
-                        "Changes that break released programs. Keep the member and deprecate it; give a new method a default")
-                .isEmpty();
-        if (Boolean.getBoolean("unibus.golden.write")) {
-            Files.writeString(LIST, list.textFor(api));
-        }
-        assertThat(LIST)
-                .as("The API has changed. If that is meant, run this test with -Dunibus.golden.write=true")
-                .hasContent(list.textFor(api));
+        return types;
     }
 }
