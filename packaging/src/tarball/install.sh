@@ -2,19 +2,20 @@
 # Installs unibus as a service, or puts the version beside this file in the place of an earlier one and restarts the node.
 # With --prefix DIR, such as ~/.local, it installs only the command, its man pages and its completion, below DIR.
 set -eu
+umask 022
 
 fail() {
     echo "install.sh: $1" >&2
     exit "$2"
 }
 
-# Arguments: the prefix, and the directory of man pages.
+# Arguments: the prefix, and the directory of man pages. Uses only options that macOS has too.
 install_command() {
-    install -D -t "$1/lib/unibus/bin" "$here/bin/unibus"
-    install -D -m 644 -t "$1/lib/unibus/lib" "$here/lib/unibus.jar"
-    install -D -m 644 -t "$2/man1" "$here"/man/man1/*
-    install -D -m 644 -t "$1/share/bash-completion/completions" "$here/share/bash-completion/completions/unibus"
-    [ -d "$1/bin" ] || install -d "$1/bin"
+    mkdir -p "$1/bin" "$1/lib/unibus/bin" "$1/lib/unibus/lib" "$2/man1" "$1/share/bash-completion/completions"
+    install -m 755 "$here/bin/unibus" "$1/lib/unibus/bin"
+    install -m 644 "$here/lib/unibus.jar" "$1/lib/unibus/lib"
+    install -m 644 "$here"/man/man1/* "$2/man1"
+    install -m 644 "$here/share/bash-completion/completions/unibus" "$1/share/bash-completion/completions"
     ln -sfn "$1/lib/unibus/bin/unibus" "$1/bin/unibus"
 }
 
@@ -33,6 +34,7 @@ install_below() {
 }
 
 install_service() {
+    [ "$(uname -s)" = Linux ] || fail "the service needs Linux; to install only the command: install.sh --prefix ~/.local" 1
     [ "$(id -u)" = 0 ] || fail "run this as root, or install only the command: install.sh --prefix ~/.local" 1
     refuse_beside_package
     install_command /usr /usr/local/share/man

@@ -40,8 +40,9 @@ final class LauncherIT {
         Files.setPosixFilePermissions(java, PosixFilePermissions.fromString("rwxr-xr-x"));
         Path lib = Files.createDirectory(directory.resolve("lib"));
         jar = Files.createFile(lib.resolve("unibus.jar"));
-        Files.writeString(
+        Path archive = Files.writeString(
                 lib.resolve("unibus-" + checksumOfPath(java) + "-" + checksumOfPath(jar) + ".jsa"), "class data");
+        Files.setPosixFilePermissions(archive, PosixFilePermissions.fromString("rw-r--r--"));
         setMode("rwxr-xr-x");
     }
 
@@ -174,7 +175,49 @@ final class LauncherIT {
                         "UNIBUS_JAR=" + jar,
                         Unibus.root().resolve("bin/unibus").toString(),
                         "version"))
-                .contains("C.UTF-8 ");
+                .contains("C.UTF-8 ", " -Dunibus.user.LC_ALL=xx_XX.UTF-8 ");
+    }
+
+    @Test
+    void onlyItsOwnerMayWriteClassDataWhateverTheUmask() throws IOException {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "umask 000 && exec \"$@\"", "sh"));
+        command.addAll(List.of(inCloneWhereMavenDoes(": >\"$CLONE/node/target/unibus.jar\"")));
+
+        assertThat(output(command.toArray(String[]::new))).contains("-jar");
+
+        assertThat(output("ls", "-l", directory.resolve("clone/node/target").toString()))
+                .containsPattern("-rw-r--r--.*\\.jsa");
+    }
+
+    @Test
+    void warningsOfJavaGoToStandardError() throws IOException {
+        String options = "UNIBUS_JAVA_OPTS=-Xlog:gc+jni+cds=off"; // Java warns that nothing has these tags
+
+        assertThat(versionWith(options, ">/dev/null")).contains("[warning]");
+        assertThat(versionWith(options, "2>/dev/null")).startsWith("unibus ").doesNotContain("[warning]");
+    }
+
+    @Test
+    void collectorOfTheUserReplacesThatOfTheLauncher() throws IOException {
+        assertThat(versionWith("JAVA_TOOL_OPTIONS=-XX:+UseG1GC", "2>/dev/null")).startsWith("unibus ");
+    }
+
+    @Test
+    void closedInputBecomesAnEmptyOne() throws IOException {
+        Files.writeString(directory.resolve("jdk/bin/java"), "#!/bin/sh\ncat && echo empty\n");
+
+        assertThat(versionWith("JAVA_HOME=" + directory.resolve("jdk"), "<&-")).isEqualTo("empty\n");
+    }
+
+    private static String versionWith(String variable, String redirect) throws IOException {
+        return output(
+                "env",
+                variable,
+                "UNIBUS_JAR=" + Unibus.jar(),
+                "sh",
+                "-c",
+                "\"$0\" version " + redirect,
+                Unibus.root().resolve("bin/unibus").toString());
     }
 
     private void setMode(String mode) throws IOException {

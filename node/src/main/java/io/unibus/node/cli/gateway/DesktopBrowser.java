@@ -2,6 +2,7 @@ package io.unibus.node.cli.gateway;
 
 import io.unibus.client.internal.text.TypedPath;
 import io.unibus.node.cli.terminal.TerminalProbe;
+import io.unibus.node.cli.terminal.UserLocale;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -33,12 +34,11 @@ public final class DesktopBrowser {
         try {
             Path page = writeRedirect(Path.of(TypedPath.expand("~/", System.getenv())), link);
             deleteSoon(page.toFile());
-            new ProcessBuilder(opener.get(), page.toString())
+            ProcessBuilder browser = new ProcessBuilder(opener.get(), page.toString())
                     .redirectOutput(Redirect.DISCARD)
-                    .redirectError(Redirect.DISCARD)
-                    .start()
-                    .getOutputStream()
-                    .close();
+                    .redirectError(Redirect.DISCARD);
+            UserLocale.restoreIn(browser.environment());
+            browser.start().getOutputStream().close();
             return true;
         } catch (IOException noOpenerOrNoHome) {
             return false;
