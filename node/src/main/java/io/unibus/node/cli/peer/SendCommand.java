@@ -144,7 +144,7 @@ public final class SendCommand extends PeerCommand {
     }
 
     private void sendLines(BusRoom room, ReceiptQueue receipts, StderrNotices notices) {
-        LineReader lines = new LineReader(System.in, json ? MessageJson.MAX_LINE_BYTES : FrameMessage.MAX_BYTES);
+        LineReader lines = new LineReader(input(), json ? MessageJson.MAX_LINE_BYTES : FrameMessage.MAX_BYTES);
         long number = 0;
         long refused = 0;
         try {
@@ -174,8 +174,11 @@ public final class SendCommand extends PeerCommand {
         }
         if (!json) {
             receipts.add(line.number(), room.publish(typeOr(MessageType.TEXT), whole.bytes()));
-        } else if (whole.bytes().length > 0) {
-            FrameMessage message = MessageJson.read(whole.bytes(), Optional.ofNullable(type));
+            return;
+        }
+        byte[] object = TextInput.withoutMark(whole.bytes());
+        if (!new String(object, UTF_8).isBlank()) {
+            FrameMessage message = MessageJson.read(object, Optional.ofNullable(type));
             receipts.add(line.number(), room.publish(message.type(), message.bytes()));
         }
     }
@@ -184,7 +187,20 @@ public final class SendCommand extends PeerCommand {
         try {
             return lines.next();
         } catch (IOException e) {
-            throw new FatalException(ExitCode.UNEXPECTED, "standard input cannot be read: " + e.getMessage(), e);
+            throw unreadable(e);
         }
+    }
+
+    /** Returns standard input. Lines of any type other than plain text keep their exact bytes. */
+    private InputStream input() {
+        try {
+            return json || typeOr(MessageType.TEXT).equals(MessageType.TEXT) ? TextInput.open(System.in) : System.in;
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static FatalException unreadable(IOException e) {
+        return new FatalException(ExitCode.UNEXPECTED, "standard input cannot be read: " + e.getMessage(), e);
     }
 }

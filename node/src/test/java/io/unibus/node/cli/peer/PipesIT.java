@@ -81,6 +81,18 @@ final class PipesIT {
     }
 
     @Test
+    void byteOrderMarkIsNoPartOfAText() {
+        room("marked", "--history 1h");
+        String mark = "\u00ef\u00bb\u00bf";
+
+        succeeded(send("marked --json", mark + "{\"text\":\"a\"}\r\n \r\n" + mark + "{\"text\":\"b\"}"));
+        succeeded(send("marked", "\u00ff\u00fec\0\r\0\n\0"));
+        succeeded(send("marked --type application/octet-stream", mark + "d"));
+
+        assertThat(listen("--until-end --raw marked")).isEqualTo("a\nb\nc\n" + mark + "d\n");
+    }
+
+    @Test
     void jsonCarriesTheLargestFileAndItsTypeToAnotherRoom() throws IOException {
         room("original", "--history 1h");
         room("copy", "--history 1h");
