@@ -5,8 +5,6 @@ import io.unibus.node.cli.terminal.TerminalProbe;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Writes a reply as it arrives: unchanged into a file or pipe, and with control characters escaped to a terminal. Not thread-safe. */
 final class ReplyPrinter {
@@ -67,9 +65,7 @@ final class ReplyPrinter {
 
     private void printEscaped(byte[] utf8) {
         if (utf8.length > 0) {
-            String text = Stream.of(new String(utf8, StandardCharsets.ISO_8859_1).split("\r?\n", -1))
-                    .map(line -> PrintableText.of(line.getBytes(StandardCharsets.ISO_8859_1)))
-                    .collect(Collectors.joining("\n"));
+            String text = PrintableText.ofLines(utf8);
             out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
             isInLine = !text.endsWith("\n");
         }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 /** The standard input of this process, as the source of a body. */
 final class StandardInput {
-    private static final Path PATH = Path.of("/proc/self/fd/0");
+    private static final Path PATH = Path.of("/dev/fd/0");
 
     private StandardInput() {}
 
@@ -24,7 +24,7 @@ final class StandardInput {
 
     /** Returns its length if it is a file, and 0 otherwise. */
     static long length() {
-        return wasClosed() ? 0 : PATH.toFile().length();
+        return wasClosed() || !Files.isRegularFile(PATH) ? 0 : PATH.toFile().length();
     }
 
     /** Returns whether the process began without it. Then the JVM's own class library has taken the free descriptor. */
@@ -32,7 +32,7 @@ final class StandardInput {
         try {
             return Files.isSameFile(PATH, Path.of(System.getProperty("java.home"), "lib", "modules"));
         } catch (IOException e) {
-            return false; // as on systems without /proc
+            return false;
         }
     }
 }

@@ -93,7 +93,9 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
     @Option(names = "--json", description = "Print a JSON object for each message.")
     private boolean json;
 
-    @Option(names = "--raw", description = "Print only the bytes of each message, unescaped, and a line feed.")
+    @Option(
+            names = "--raw",
+            description = "Print only the bytes of each message, and a line feed. They are escaped only on a terminal.")
     private boolean raw;
 
     @Option(names = "--no-newline", description = "With --raw: print no line feed.")

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.unibus.client.RoomMessage;
 import io.unibus.node.cli.terminal.PrintableText;
+import io.unibus.node.cli.terminal.TerminalProbe;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
@@ -22,10 +23,17 @@ enum OutputFormat {
         return switch (this) {
             case TEXT -> line(text(message).getBytes(UTF_8));
             case TEXT_WITH_SUBJECT -> line((subject + " " + text(message)).getBytes(UTF_8));
-            case JSON -> line(MessageJson.write(subject, message));
-            case RAW -> line(message.bytes());
-            case RAW_WITHOUT_NEWLINE -> message.bytes();
+            case JSON ->
+                line(PrintableText.ofJson(MessageJson.write(subject, message)).getBytes(UTF_8));
+            case RAW -> line(raw(message));
+            case RAW_WITHOUT_NEWLINE -> raw(message);
         };
+    }
+
+    private static byte[] raw(RoomMessage message) {
+        return TerminalProbe.isTerminal(TerminalProbe.OUTPUT)
+                ? PrintableText.ofLines(message.bytes()).getBytes(UTF_8)
+                : message.bytes();
     }
 
     private static String text(RoomMessage message) {

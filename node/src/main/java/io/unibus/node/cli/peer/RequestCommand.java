@@ -3,6 +3,8 @@ package io.unibus.node.cli.peer;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.node.cli.options.PeerCommand;
+import io.unibus.node.cli.terminal.PrintableText;
+import io.unibus.node.cli.terminal.TerminalProbe;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import picocli.CommandLine;
@@ -43,7 +45,10 @@ public final class RequestCommand extends PeerCommand {
         }
         byte[] answer = client.request(method.toUpperCase(Locale.ROOT), path, data.getBytes(StandardCharsets.UTF_8));
         if (answer.length > 0) {
-            out().println(new String(answer, StandardCharsets.UTF_8));
+            out().println(
+                            TerminalProbe.isTerminal(TerminalProbe.OUTPUT)
+                                    ? PrintableText.ofLines(answer)
+                                    : new String(answer, StandardCharsets.UTF_8));
         }
     }
 }

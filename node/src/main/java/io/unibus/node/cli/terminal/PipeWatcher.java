@@ -15,6 +15,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class PipeWatcher implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PipeWatcher.class);
+    /** Not {@code /dev/fd/1}: on macOS, that duplicates the descriptor, and both would become non-blocking. */
+    private static final String OUTPUT = "/proc/self/fd/1";
 
     private final Runnable onReaderEnd;
     private final Thread thread = new Thread(this::watch, "pipe-watcher");
@@ -34,7 +36,7 @@ public final class PipeWatcher implements AutoCloseable {
     /** Waits for the writing end to become ready for reading, which is how a selector reports the error of a broken pipe. */
     private void watch() {
         // A selector needs non-blocking mode, which must not apply to the descriptor that is written to.
-        try (FileOutputStream pipe = new FileOutputStream(StandardOutput.PATH.toFile(), true);
+        try (FileOutputStream pipe = new FileOutputStream(OUTPUT, true);
                 SelectableChannel channel = Channels.readWriteSelectableChannel(pipe.getFD(), new KeepOpen());
                 Selector selector = Selector.open()) {
             channel.configureBlocking(false).register(selector, SelectionKey.OP_READ);

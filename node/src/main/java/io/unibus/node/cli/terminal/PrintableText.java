@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Escapes text from other peers, so that it stays on one line and cannot control the terminal. */
 public final class PrintableText {
@@ -33,6 +35,13 @@ public final class PrintableText {
             }
         }
         return of(text.toString());
+    }
+
+    /** Returns UTF-8 as {@link #of(byte[])} does, but keeps its lines. */
+    public static String ofLines(byte[] utf8) {
+        return Stream.of(new String(utf8, StandardCharsets.ISO_8859_1).split("\r?\n", -1))
+                .map(line -> of(line.getBytes(StandardCharsets.ISO_8859_1)))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Returns the text with each control character, line break and direction mark written as an escape. */

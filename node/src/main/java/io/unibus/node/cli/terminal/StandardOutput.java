@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /** The standard output of this process, which may fail without an exception. */
 public final class StandardOutput {
-    static final Path PATH = Path.of("/proc/self/fd/1");
+    private static final Path PATH = Path.of("/dev/fd/1");
 
     /** The bits of a file's mode that give its type, and their value for a pipe: inode(7). */
     private static final int TYPE_BITS = 0xF000;
