@@ -1,5 +1,6 @@
 package io.unibus.node.cli.call;
 
+import io.unibus.node.cli.terminal.UserLocale;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -19,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A command with all processes that it starts. They are found as its descendants, by its session, and by a variable in their
- * environment. A shell process, the guard, ends them when the command exits, at {@link #close}, and when this JVM dies.
+ * environment. A shell process, the guard, ends them at {@link #close}, and when this JVM dies.
  * Thread-safe; closed by whoever started it.
  */
 public final class ProcessTree implements AutoCloseable {
@@ -35,8 +37,8 @@ public final class ProcessTree implements AutoCloseable {
     private static final Duration END_LIMIT = Duration.ofSeconds(8);
 
     private static final String GUARD_SCRIPT = guardScript();
-    /** Also keeps the terminal's Ctrl-C from the command and its guard. macOS has none. */
-    private static final Optional<Path> SETSID = findProgram("setsid");
+    /** A session of their own also keeps the terminal's Ctrl-C from the command and its guard. */
+    private static final List<String> NEW_SESSION = sessionStarter(ProcessTree::findProgram);
 
     private final Process command;
     private final Process guard;
@@ -48,19 +50,28 @@ public final class ProcessTree implements AutoCloseable {
     }
 
     /**
-     * Starts a command without a shell. Its standard error is that of this process.
+     * Starts a command without a shell, and ends all processes when it exits. Its standard error is that of this process.
      *
      * @param environment changes the variables that it inherits
      */
     public static ProcessTree start(List<String> words, Consumer<Map<String, String>> environment) throws IOException {
+        ProcessTree tree = startUntilClosed(words, environment, Redirect.PIPE);
+        var unused = tree.command.onExit().thenRun(tree::end);
+        return tree;
+    }
+
+    /** Starts a command as {@link #start} does, but lets its other processes go on after its exit. */
+    static ProcessTree startUntilClosed(List<String> words, Consumer<Map<String, String>> environment, Redirect output)
+            throws IOException {
         if (findProgram(words.get(0)).isEmpty()) { // setsid would start, and turn this into an exit code
             throw new NoSuchFileException(words.get(0), null, "there is no such program that you may run");
         }
         String mark = "CALL_TREE_" + UUID.randomUUID().toString().replace("-", "");
-        ProcessBuilder builder = inNewSession(words).redirectError(Redirect.INHERIT);
+        ProcessBuilder builder = inNewSession(words).redirectOutput(output).redirectError(Redirect.INHERIT);
+        UserLocale.restoreIn(builder.environment());
         environment.accept(builder.environment());
         builder.environment().put(mark, "1");
-        Process guard = startGuard(mark);
+        Process guard = startGuard(mark, Path.of("/proc"));
         ProcessTree tree;
         try {
             tree = new ProcessTree(builder.start(), guard);
@@ -69,12 +80,13 @@ public final class ProcessTree implements AutoCloseable {
             throw e;
         }
         tree.tellGuard(Long.toString(tree.command.pid()));
-        var unused = tree.command.onExit().thenRun(tree::end); // at once: later, its pid may name another session
+        var unused = tree.command.onExit().thenRun(() -> tree.tellGuard("exited"));
         return tree;
     }
 
-    static Process startGuard(String mark) throws IOException {
-        ProcessBuilder guard = inNewSession(List.of("/bin/sh", "-c", GUARD_SCRIPT, "unibus-serve-guard", mark))
+    static Process startGuard(String mark, Path processTable) throws IOException {
+        ProcessBuilder guard = inNewSession(
+                        List.of("/bin/sh", "-c", GUARD_SCRIPT, "unibus-serve-guard", mark, processTable.toString()))
                 .redirectOutput(Redirect.DISCARD)
                 .redirectError(Redirect.DISCARD);
         guard.environment().keySet().retainAll(Set.of("PATH"));
@@ -83,10 +95,18 @@ public final class ProcessTree implements AutoCloseable {
     }
 
     private static ProcessBuilder inNewSession(List<String> words) {
-        List<String> all = new ArrayList<>();
-        SETSID.ifPresent(setsid -> all.addAll(List.of(setsid.toString(), "--")));
+        List<String> all = new ArrayList<>(NEW_SESSION);
         all.addAll(words);
         return new ProcessBuilder(all);
+    }
+
+    /** Returns the words that run a command in a new session, if a program can do so. macOS has Perl, but no {@code setsid}. */
+    static List<String> sessionStarter(Function<String, Optional<Path>> programs) {
+        String script = "use POSIX 'setsid'; setsid; exec { $ARGV[0] } @ARGV; warn qq($ARGV[0]: $!\\n); exit 126";
+        return programs.apply("setsid")
+                .map(setsid -> List.of(setsid.toString(), "--"))
+                .or(() -> programs.apply("perl").map(perl -> List.of(perl.toString(), "-e", script, "--")))
+                .orElse(List.of());
     }
 
     /** Returns the file that a shell would run for a name. */
@@ -106,8 +126,12 @@ public final class ProcessTree implements AutoCloseable {
         return command;
     }
 
+    boolean isEnding() {
+        return isEnding.get();
+    }
+
     /** Begins to end all processes, without waiting. */
-    private void end() {
+    void end() {
         if (isEnding.compareAndSet(false, true)) {
             Stream<ProcessHandle> known = command.isAlive()
                     ? Stream.concat(Stream.of(command.toHandle()), command.descendants())

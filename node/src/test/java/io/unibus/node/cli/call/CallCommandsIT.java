@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code serve}, {@code call}, {@code who} and {@code job} against a node, as processes where signals or pipes matter. */
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -69,6 +71,34 @@ final class CallCommandsIT {
         assertThat(exitCode(stopped)).isEqualTo(143);
         assertThat(stopped.getErrorStream()).isEmpty();
         awaitGone(child);
+        serve.toHandle().destroy();
+        assertThat(exitCode(serve)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--raw", "--json"})
+    void messageCannotControlATerminal(String format) throws Exception {
+        List<String> onTerminal =
+                List.of("bash", "-c", "SHELL=$BASH exec script -qec \"exec $(printf '%q ' \"$@\")\" /dev/null", "bash");
+        Process listen = scene.startBy(onTerminal, "alice", "listen team --count 1 " + format);
+        BufferedReader terminal = lines(listen.getInputStream());
+        assertThat(terminal.lines().anyMatch(line -> line.startsWith("listening to")))
+                .isTrue();
+
+        var unused = scene.bob.publish("a\u001b[2J\u009bb");
+
+        assertThat(terminal.readLine()).containsIgnoringCase("a\\u001b[2J\\u009bb");
+        assertThat(exitCode(listen)).isZero();
+    }
+
+    @Test
+    void commandGetsTheLocaleThatTheLauncherHasReplaced() throws Exception {
+        List<String> launcher = List.of("sh", "-c", "LC_ALL=C.UTF-8 exec \"$0\" -Dunibus.user.LC_ALL=C \"$@\"");
+        Process serve = scene.startBy(launcher, "bob", "serve team locale", "--", "printenv", "LC_ALL");
+        assertThat(serve.errorReader(UTF_8).readLine()).startsWith("serving");
+
+        assertThat(scene.alice.request(CallRequest.to("locale")).text()).isEqualTo("C\n");
+
         serve.toHandle().destroy();
         assertThat(exitCode(serve)).isZero();
     }

@@ -31,8 +31,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -47,12 +49,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls real commands and a real HTTP server through a node, as {@code unibus serve} offers them. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("NullAway.Init")
 final class ServiceBackendsIT {
     private static final AtomicInteger services = new AtomicInteger();
+    private static final Duration BRIEFLY = Duration.ofMillis(200);
+    /** The start of a background process that waits for the exit of the script. */
+    private static final String AFTER_EXIT = "while kill -0 $$ 2>/dev/null; do sleep 0.01; done; ";
+
     private static ServiceScene scene;
 
     private final BlockingQueue<String> notices = new LinkedBlockingQueue<>();
@@ -111,9 +119,80 @@ final class ServiceBackendsIT {
     }
 
     @Test
+    void outputThatAFilterWritesAfterTheExitArrives() {
+        ServiceBackend backend = new CommandBackend(List.of("sh", "-c", "{ " + AFTER_EXIT + "seq 50000; } | cat &"));
+
+        assertThat(scene.alice.request(offer(backend)).text()).hasLineCount(50_000);
+        assertThat(submitTo(new BackendHandler(backend, notices::add))
+                        .await(SOON)
+                        .text())
+                .hasLineCount(50_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sleep 300", "while echo more; do sleep 0.01; done"})
+    void writerThatHasToBeStoppedFailsCallsAndJobs(String writer) throws Exception {
+        ServiceBackend backend =
+                new CommandBackend(List.of("sh", "-c", "{ " + AFTER_EXIT + writer + "; } & echo $!"), BRIEFLY);
+
+        assertFails(CallException.FAILED, () -> scene.alice.request(offer(backend)));
+        assertThat(notices.take()).contains("the reply may be truncated");
+        assertFails(
+                CallException.FAILED,
+                () -> submitTo(new BackendHandler(backend, notices::add)).await(SOON));
+    }
+
+    @Test
+    void commandThatExitsWithZeroWhenItIsStoppedFails() {
+        ServiceBackend backend =
+                new CommandBackend(List.of("sh", "-c", "trap 'exit 0' TERM; sleep 300 & printf half; wait"));
+        OutgoingCall call = scene.alice.stream(offer(backend));
+        assertThat(call.next().orElseThrow().text()).isEqualTo("half");
+
+        backend.close();
+
+        assertFails(CallException.FAILED, call::next);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Content-Length: 9\r\n\r\nhalf", "Transfer-Encoding: chunked\r\n\r\n4\r\nhalf\r\n"})
+    void truncatedResponseFails(String rest) throws IOException {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            OutgoingCall call = scene.alice.stream(forwardTo(server.getLocalPort()));
+            try (Socket connection = server.accept()) {
+                connection.getOutputStream().write(("HTTP/1.1 200 OK\r\n" + rest).getBytes(UTF_8));
+                assertThat(call.next().orElseThrow().text()).isEqualTo("half");
+
+                connection.shutdownOutput();
+
+                assertFails(CallException.FAILED, call::next);
+            }
+        }
+    }
+
+    @Test
+    void orphansEndWithoutProcAndSetsid(@TempDir Path noProc) throws Exception {
+        List<String> words = new ArrayList<>(ProcessTree.sessionStarter(
+                name -> name.equals("setsid") ? Optional.empty() : ProcessTree.findProgram(name)));
+        words.addAll(List.of("sh", "-c", "sleep 300 >/dev/null & echo $!"));
+        Process command = new ProcessBuilder(words).start();
+        String orphan = lines(command.getInputStream()).readLine();
+        opened.push(ProcessHandle.of(Long.parseLong(orphan)).orElseThrow()::destroyForcibly);
+        assertThat(command.waitFor()).isZero();
+        Process guard = ProcessTree.startGuard("NO_PROCESS_HAS_THIS", noProc);
+
+        try (OutputStream pipe = guard.getOutputStream()) {
+            pipe.write((command.pid() + "\nexited\n").getBytes(UTF_8));
+        }
+
+        awaitGone(orphan);
+        assertThat(guard.waitFor()).isZero();
+    }
+
+    @Test
     void backgroundProcessesEndWithTheCommand() throws InterruptedException {
         awaitGone(scene.alice
-                .request(script("sleep 300 & echo $!; sleep 0.1"))
+                .request(script("sleep 300 >/dev/null & echo $!; sleep 0.1"))
                 .text()
                 .strip());
     }
@@ -246,7 +325,7 @@ final class ServiceBackendsIT {
                 taken.acquireUninterruptibly();
             }
         };
-        ServiceBackend backend = new CommandBackend(List.of("sh", "-c", "sleep 300 & echo $!; sleep 0.1"));
+        ServiceBackend backend = new CommandBackend(List.of("sh", "-c", "sleep 300 & echo $!; sleep 0.1"), BRIEFLY);
         CallRequest request = offer((task, reply) -> backend.run(task, paused));
         opened.push(backend);
         opened.push(taken::release);
@@ -261,7 +340,7 @@ final class ServiceBackendsIT {
         String pids = lines(command.getInputStream()).readLine();
         opened.push(command::destroyForcibly);
         command.descendants().forEach(child -> opened.push(child::destroyForcibly));
-        Process guard = ProcessTree.startGuard("NO_PROCESS_HAS_THIS");
+        Process guard = ProcessTree.startGuard("NO_PROCESS_HAS_THIS", Path.of("/proc"));
 
         try (OutputStream pipe = guard.getOutputStream()) {
             pipe.write((command.pid() + "\n").getBytes(UTF_8));
