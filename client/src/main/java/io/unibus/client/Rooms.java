@@ -25,6 +25,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.User;
 import io.unibus.protocol.chain.ChainRoomId;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.invitation.InvitationId;
@@ -357,6 +358,11 @@ public final class Rooms {
         @Override
         public RedeemAnswer redeem(InvitationId id, InvitationProof proof) {
             return client.redeemInvitation(id, proof);
+        }
+
+        @Override
+        public User ownUser() {
+            return client.user(client.caller());
         }
     }
 }

@@ -43,10 +43,19 @@ public final class TestAuthority {
 
     private final KeyPair keys = keyPair("EC", 256);
     private final String certificatePem;
+    private final X500Name name;
 
     public TestAuthority() {
+        name = NAME;
         certificatePem =
                 certificate(NAME, NAME, keys, keys.getPrivate(), List.of(), validFor(Duration.ofDays(90)), true);
+    }
+
+    /** Creates an intermediate authority. */
+    public TestAuthority(TestAuthority parent) {
+        name = new X500Name("CN=test intermediate");
+        certificatePem = certificate(
+                name, parent.name, keys, parent.keys.getPrivate(), List.of(), validFor(Duration.ofDays(90)), true);
     }
 
     /** The validity period of a certificate. */
@@ -85,7 +94,7 @@ public final class TestAuthority {
 
     public Issued issue(KeyPair leaf, Validity validity, String... hosts) {
         String pem =
-                certificate(new X500Name("CN=node"), NAME, leaf, keys.getPrivate(), List.of(hosts), validity, false);
+                certificate(new X500Name("CN=node"), name, leaf, keys.getPrivate(), List.of(hosts), validity, false);
         return new Issued(pem + certificatePem, leaf);
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.invitation;
 
+import io.unibus.protocol.User;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationProof;
 import io.unibus.protocol.invitation.InvitationStatus;
@@ -20,4 +21,7 @@ public interface InvitationRoutes {
     RegisteredInvitation end(InvitationId id, InvitationStatus status);
 
     RedeemAnswer redeem(InvitationId id, InvitationProof proof);
+
+    /** Returns the entry of this identity in the allowlist. */
+    User ownUser();
 }

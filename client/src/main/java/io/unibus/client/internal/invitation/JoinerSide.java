@@ -2,6 +2,7 @@ package io.unibus.client.internal.invitation;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.chain.AwaitedChain;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.client.internal.token.InvitationToken;
 import io.unibus.protocol.Handle;
@@ -19,12 +20,15 @@ final class JoinerSide {
     }
 
     Optional<Handle> redeem(InvitationToken token) {
+        if (token.destination().isEmpty()) {
+            return joinBus(token).map(User::handle);
+        }
         Optional<Handle> handle = Optional.empty();
         try {
             handle = ask(token).user().map(User::handle);
         } catch (ProblemException e) {
             if (!isRefusal(e) || !isMemberDespiteRefusal(token)) {
-                throw e;
+                throw explained(e, token);
             }
         }
         token.destination().ifPresent(to -> {
@@ -34,6 +38,33 @@ final class JoinerSide {
             parts.state().memory().join(to.room());
         });
         return handle;
+    }
+
+    /** Uses a string without a room. Once it has ended, nodes do not say who used it, so being a user is enough. */
+    private Optional<User> joinBus(InvitationToken token) {
+        try {
+            return ask(token).user();
+        } catch (ProblemException e) {
+            boolean hasEnded = isForgotten(e, token) || e.hasCode("invitation-revoked") || e.hasCode("invitation-void");
+            Optional<User> user = hasEnded ? activeUser() : Optional.empty();
+            if (user.isEmpty()) {
+                throw explained(e, token);
+            }
+            ClientLog.warn(
+                    "the invitation is no longer valid and has changed nothing, but you are a user of the bus already");
+            return user;
+        }
+    }
+
+    private Optional<User> activeUser() {
+        try {
+            return Optional.of(NodePolling.answered(parts.routes()::ownUser)).filter(User::isActive);
+        } catch (ProblemException e) {
+            if (e.status() == 401 || e.status() == 403 || e.status() == 404) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     /** Returns whether this identity is in a verified chain with the string's head, which no promise may then block. */
@@ -47,14 +78,16 @@ final class JoinerSide {
     }
 
     private RedeemAnswer ask(InvitationToken token) {
-        try {
-            return NodePolling.answered(() -> parts.routes().redeem(token.id(), token.proofFor(parts.self())));
-        } catch (ProblemException e) { // nodes forget an invitation some days after its expiry
-            throw e.hasCode("invitation-unknown")
-                            && token.isExpired(parts.clock().instant())
-                    ? token.expired()
-                    : e;
-        }
+        return NodePolling.answered(() -> parts.routes().redeem(token.id(), token.proofFor(parts.self())));
+    }
+
+    private ProblemException explained(ProblemException e, InvitationToken token) {
+        return isForgotten(e, token) ? token.expired() : e;
+    }
+
+    /** Returns whether the nodes may have forgotten an invitation, as they do some days after its expiry. */
+    private boolean isForgotten(ProblemException e, InvitationToken token) {
+        return e.hasCode("invitation-unknown") && token.isExpired(parts.clock().instant());
     }
 
     private static boolean isRefusal(ProblemException e) {

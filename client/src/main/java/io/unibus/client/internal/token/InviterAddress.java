@@ -1,9 +1,9 @@
 package io.unibus.client.internal.token;
 
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.MalformedException;
 import java.net.URI;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.List;
@@ -42,7 +42,7 @@ public record InviterAddress(List<URI> urls, Optional<SSLContext> trust, List<X5
             List<X509Certificate> sent = sentBy(all);
             List<X509Certificate> own = authorities.isEmpty() ? topOf(verified(urls)) : authorities;
             return new BusAddress(
-                    all, own.stream().filter(sent::contains).findFirst().map(AuthorityPin::ofSent));
+                    all, own.stream().anyMatch(sent::contains) ? Optional.of(pinOf(own, sent)) : Optional.empty());
         }
         List<URI> ownFirst =
                 Stream.concat(urls.stream(), all.stream()).distinct().toList();
@@ -91,7 +91,7 @@ public record InviterAddress(List<URI> urls, Optional<SSLContext> trust, List<X5
     private static List<X509Certificate> topOf(List<X509Certificate> chain) {
         return chain.stream()
                 .skip(Math.max(0, chain.size() - 1))
-                .filter(top -> top.getSubjectX500Principal().equals(top.getIssuerX500Principal()))
+                .filter(AuthorityChoice::isRoot)
                 .filter(top -> !ServerCertificates.isTrustedByPlatform(chain))
                 .toList();
     }
@@ -107,16 +107,9 @@ public record InviterAddress(List<URI> urls, Optional<SSLContext> trust, List<X5
         return root;
     }
 
-    /** Returns the pin of the authority that a chain holds or leads to. Without a chain, there must be only one. */
+    /** Returns the pin of the highest authority that a chain holds or leads to, and warns if that is no root. */
     private static AuthorityPin pinOf(List<X509Certificate> candidates, List<X509Certificate> sent) {
-        return candidates.stream()
-                .filter(sent::contains)
-                .findFirst()
-                .map(AuthorityPin::ofSent)
-                .or(() -> candidates.stream()
-                        .filter(authority -> sent.isEmpty() ? candidates.size() == 1 : hasIssued(authority, sent))
-                        .findFirst()
-                        .map(AuthorityPin::whole))
+        X509Certificate authority = AuthorityChoice.highest(candidates, sent)
                 .orElseThrow(() -> new MalformedException(
                         "invitation",
                         sent.isEmpty()
@@ -124,16 +117,12 @@ public record InviterAddress(List<URI> urls, Optional<SSLContext> trust, List<X5
                                 : "the server at its URL has no certificate of the named authority, but one of "
                                         + sent.get(sent.size() - 1).getIssuerX500Principal()
                                         + ": name that authority"));
-    }
-
-    private static boolean hasIssued(X509Certificate authority, List<X509Certificate> chain) {
-        return chain.stream().anyMatch(certificate -> {
-            try {
-                certificate.verify(authority.getPublicKey());
-                return true;
-            } catch (GeneralSecurityException e) {
-                return false;
-            }
-        });
+        if (!AuthorityChoice.isRoot(authority)) {
+            ClientLog.warn(
+                    "the invitation pins {0}, which is no root certificate, so joiners are locked out when it is"
+                            + " replaced: pass the root certificate, as with --public-ca",
+                    authority.getSubjectX500Principal());
+        }
+        return sent.contains(authority) ? AuthorityPin.ofSent(authority) : AuthorityPin.whole(authority);
     }
 }

@@ -10,7 +10,10 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainDigest;
 import io.unibus.protocol.chain.ChainHead;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -42,6 +45,24 @@ final class InvitationTokenTest {
         assertThat(read.expiresAt()).isEqualTo(EXPIRY);
         assertThat(read.proofFor(ALICE).isValid(token.id(), Optional.of(ROOM.room()), ALICE))
                 .isTrue();
+    }
+
+    @Test
+    void vectorOfTheSpecificationHolds() throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "crypto.md"));
+        String vector = page.substring(page.indexOf("\ninvitation:\n"));
+
+        InvitationToken read = InvitationToken.parse(vector);
+
+        assertThat(read.address()).isEqualTo(ADDRESS);
+        assertThat(read.destination()).contains(ROOM);
+        assertThat(read.expiresAt()).isEqualTo(EXPIRY);
+        assertThat(vector.replace("\n", "")).contains(read.text());
+        assertThat(page)
+                .contains(
+                        "`unibus invitation v1`",
+                        "joiner: " + ALICE.nkey(),
+                        "proof: " + read.proofFor(ALICE).signature());
     }
 
     @Test

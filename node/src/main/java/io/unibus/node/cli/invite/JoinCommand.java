@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             "For a room, the inviter must admit you. If that has not happened within --wait, the exit code is 75; it can"
                     + " still happen until the string expires, without a further command here."
         },
-        footer = {"", "Examples:", "  unibus join unibus1...", "  unibus join --profile work < mail.txt"})
+        footer = {"", "Examples:", "  unibus join", "  unibus join --profile work < mail.txt"})
 public final class JoinCommand extends BaseCommand {
     /** The time after which the wait for the inviter is mentioned. */
     private static final Duration QUIET_WAIT = Duration.ofSeconds(3);
@@ -39,7 +39,8 @@ public final class JoinCommand extends BaseCommand {
             arity = "0..*",
             paramLabel = "STRING",
             description =
-                    "The invitation. Default: standard input, or a prompt, where other users of this host cannot see it.")
+                    "The invitation. Other users of this host can see arguments, so prefer the default: standard input,"
+                            + " or a prompt.")
     private List<String> words = List.of();
 
     @Mixin

@@ -9,6 +9,7 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.client.internal.token.AuthorityPin;
 import io.unibus.client.internal.token.BusAddress;
 import io.unibus.client.internal.token.InvitationToken;
@@ -21,6 +22,7 @@ import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.tls.TestAuthority;
+import io.unibus.protocol.Endpoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -178,6 +180,63 @@ final class JoiningIT {
         assertRefused("truncated", "frank", ofHost.substring(0, 80));
         assertThat(CommandRun.of(ofHost).err()).doesNotContain(ofHost.substring(14, 30));
         assertThat(run("send", "alice", ofHost, "Hello").err()).doesNotContain(ofHost.substring(14, 30));
+    }
+
+    @Test
+    void aUserJoinsAgainAfterTheStringHasEndedButARevokedOneDoesNot() {
+        String string = asHost("data", "--name bot");
+        String data = " --data-dir " + directory.resolve("data");
+        BusAddress address = InvitationToken.parse(string).address();
+        String forgotten = InvitationToken.generate(
+                        address, Optional.empty(), Instant.now().minus(Duration.ofDays(8)))
+                .text();
+        done("join", "bot", string);
+        assertThat(run("join", "alice", string).err()).contains("invitation-used");
+        assertThat(run("join", "bot", stringOf(address)).err()).contains("invitation-unknown");
+        assertThat(CommandRun.of("invite revoke " + string + data).exitCode()).isZero();
+
+        assertThat(done("join", "bot", string).out()).contains(" as bot, ");
+        assertThat(done("join", "bot", forgotten).out()).contains(" as bot, ");
+
+        Profile admin = Profile.load(Path.of(profile("alice")));
+        ControlPlaneClient.of(node.http(), admin.identity(), admin.trust()).revokeUser(Endpoint.parse(endpoint("bot")));
+        assertThat(run("join", "bot", forgotten).exitCode()).isEqualTo(1);
+    }
+
+    @Test
+    void theHighestGivenAuthorityIsPinned() throws IOException {
+        TestAuthority root = new TestAuthority();
+        TestAuthority intermediate = new TestAuthority(root);
+        TestAuthority.Issued leaf = intermediate.issue("127.0.0.1");
+        String bundle = intermediate.certificatePem() + root.certificatePem();
+        Path chain = directory.resolve("fullchain.pem");
+        Path key = directory.resolve("leaf.key");
+        leaf.writeTo(chain, key);
+        String url;
+        try (TestNode server = start(
+                "chained",
+                Map.of(
+                        NodeOption.TLS,
+                        "files",
+                        NodeOption.TLS_CERT,
+                        chain.toString(),
+                        NodeOption.TLS_KEY,
+                        key.toString()))) {
+            url = server.http().toString();
+            assertPins(root, bundle, url);
+            assertPins(root, new TestAuthority().certificatePem() + root.certificatePem() + leaf.certificatePem(), url);
+            assertPins(intermediate, leaf.certificatePem(), url);
+        }
+        assertPins(root, bundle, url); // without an answer from the server
+    }
+
+    private static void assertPins(TestAuthority expected, String given, String url) throws IOException {
+        Path file = Files.writeString(directory.resolve("given.pem"), given);
+        String string = asHost("data", "--name pinned --public-url " + url + " --public-ca " + file);
+        AuthorityPin pin = InvitationToken.parse(string).address().pin().orElseThrow();
+        assertThat(AuthorityFile.certificates(Files.writeString(file, expected.certificatePem())))
+                .singleElement()
+                .matches(pin::matches);
     }
 
     @Test
