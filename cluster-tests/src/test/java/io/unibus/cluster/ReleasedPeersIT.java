@@ -1,0 +1,252 @@
+package io.unibus.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import com.sun.net.httpserver.HttpServer;
+import io.unibus.client.NpmDirectory;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Peers of the {@linkplain ReleasedTree last release} work with those of this build, and its libraries with this gateway. */
+@Tag("exhaustive")
+final class ReleasedPeersIT {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String INITIALIZE = """
+            {"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-11-25",\
+            "capabilities":{},"clientInfo":{"name":"test","version":"1"}}}
+            """;
+    private static final String CALL_TOOL = """
+            {"jsonrpc":"2.0","method":"notifications/initialized"}
+            {"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"who","arguments":{"room":"team"}}}
+            """;
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    private final SdkTools tools = new SdkTools(scenario);
+
+    @ParameterizedTest(name = "the worker is of the release: {0}")
+    @ValueSource(booleans = {true, false})
+    void callsJobsAndMcpPassBetweenVersions(boolean isWorkerReleased) throws Exception {
+        Path release = ReleasedTree.provide(scenario.unibus());
+        Member worker = new Member("worker", isWorkerReleased ? release : Unibus.root());
+        Member caller = new Member("caller", isWorkerReleased ? Unibus.root() : release);
+        assertThat((isWorkerReleased ? worker : caller).run("version", "")).contains(ReleasedTree.VERSION);
+        Path data = scenario.directory("data");
+        scenario.aNode().in(data).with("--bus-auth", "enforce").start().awaitReady();
+        worker.run(
+                "join",
+                scenario.unibus()
+                        .run("invite", "--name=worker", "--admin", "--data-dir=" + data)
+                        .output());
+        worker.run("room create team --name worker --history 1h", "");
+        try (Running invite = worker.start("invite team --name caller")) {
+            caller.run("join", invite.await("unibus1\\S+\\n"));
+        }
+
+        assertCallsPass(worker, caller);
+        assertJobsPass(worker, caller);
+        assertMcpPassesOverStdio(worker, caller);
+        assertMcpPassesOverHttp(worker, caller);
+    }
+
+    private static void assertCallsPass(Member worker, Member caller) throws IOException {
+        String manyParts = IntStream.range(0, 300_000)
+                .mapToObj(number -> "line " + number + "\n")
+                .collect(Collectors.joining());
+        try (Running service = worker.start("serve team filter -- grep line")) {
+            service.await("serving");
+
+            assertThat(caller.run("call team filter", manyParts).equals(manyParts))
+                    .as("the reply is complete")
+                    .isTrue();
+            Unibus.Result failed = caller.attempt("call team filter", "no match");
+            assertThat(failed.exitCode()).isNotZero();
+            assertThat(failed.errors()).contains("exit code 1");
+        }
+    }
+
+    private static void assertJobsPass(Member worker, Member caller) throws IOException {
+        caller.run("job submit team shout --key early", "before the worker");
+        try (Running service = worker.start("serve team shout --jobs -- tr a-z A-Z")) {
+            service.await("shout");
+
+            assertThat(caller.run("job submit team shout --key early --wait", "ignored"))
+                    .isEqualTo("BEFORE THE WORKER");
+            assertThat(caller.run("job submit team shout --wait", "later")).isEqualTo("LATER");
+        }
+    }
+
+    /** Exposes {@code mcp rooms}, a real server that needs no download. */
+    private static void assertMcpPassesOverStdio(Member worker, Member caller) throws IOException {
+        try (Running server = worker.start(
+                "mcp expose team tools --", "env", "UNIBUS_JAR=" + worker.jar(), worker.launcher(), "mcp", "rooms")) {
+            server.await("exposing");
+            try (Running client = caller.start("mcp connect team tools")) {
+                client.write(INITIALIZE);
+                assertThat(client.await(".*\"id\":1.*\\n")).contains("serverInfo");
+                client.write(CALL_TOOL);
+                assertThat(client.await(".*\"id\":2.*\\n")).contains("\"name\":\"caller\"", "\"name\":\"worker\"");
+            }
+        }
+    }
+
+    private void assertMcpPassesOverHttp(Member worker, Member caller) throws Exception {
+        String result = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":{}}";
+        CompletableFuture<String> received = new CompletableFuture<>();
+        HttpServer backend = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        backend.createContext("/mcp", exchange -> {
+            try (exchange) {
+                received.complete(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
+                exchange.getResponseHeaders().add("Content-Type", "application/json");
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(result.getBytes(UTF_8));
+            }
+        });
+        backend.start();
+        Path token = scenario.directory("token");
+        try (Running server = worker.start("mcp expose team web --http http://127.0.0.1:"
+                        + backend.getAddress().getPort() + "/mcp");
+                Running relay =
+                        caller.start("mcp connect team web --http 127.0.0.1:0 --token-file", token.toString())) {
+            server.await("exposing");
+            HttpRequest request = HttpRequest.newBuilder(URI.create(relay.await("http://\\S+/mcp")))
+                    .header("Authorization", "Bearer " + Files.readString(token).strip())
+                    .header("Content-Type", "application/json")
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .timeout(LIMIT)
+                    .POST(HttpRequest.BodyPublishers.ofString(INITIALIZE))
+                    .build();
+
+            assertThat(HttpClient.newHttpClient()
+                            .send(request, HttpResponse.BodyHandlers.ofString())
+                            .body())
+                    .isEqualTo(result);
+            assertThat(received.getNow("")).isEqualToIgnoringNewLines(INITIALIZE);
+        } finally {
+            backend.stop(0);
+        }
+    }
+
+    @Test
+    void releasedPythonLibraryPassesItsTestsWithThisGateway() throws IOException {
+        tools.assumePython();
+
+        assertThat(tools.run(copyOfReleased("python"), "env", "-u", "PYTHONPATH", "python3", "-m", "unittest"))
+                .containsPattern("(?m)^Ran [1-9]");
+    }
+
+    @Test
+    void releasedTypeScriptLibraryPassesItsTestsWithThisGateway() throws IOException, InterruptedException {
+        tools.installTypeScriptTools();
+        Path library = copyOfReleased("typescript");
+        new NpmDirectory(library, Optional.empty()).installPackages();
+
+        assertThat(tools.run(library, "npm", "test")).containsPattern("(?m) pass [1-9]");
+    }
+
+    /** Returns a copy of a library, since its tests write into its directory. They also read the POM. */
+    private Path copyOfReleased(String library) throws IOException {
+        Path copy = Files.createDirectory(scenario.directory("release"));
+        tools.run(ReleasedTree.provide(scenario.unibus()), "cp", "-R", "sdk", "pom.xml", copy.toString());
+        return copy.resolve("sdk").resolve(library);
+    }
+
+    /** A member with a profile of its own, who runs the commands of one source tree. */
+    private final class Member {
+        private final Path home;
+        private final Path tree;
+
+        Member(String name, Path tree) throws IOException {
+            this.home = Files.createDirectory(scenario.directory(name));
+            this.tree = tree;
+        }
+
+        String launcher() {
+            return tree.resolve("bin/unibus").toString();
+        }
+
+        String jar() {
+            return tree.resolve("node/target/unibus.jar").toString();
+        }
+
+        String run(String words, String input) throws IOException {
+            Unibus.Result result = attempt(words, input);
+            assertThat(result.exitCode()).as("%s: %s", words, result.errors()).isZero();
+            return result.output();
+        }
+
+        Unibus.Result attempt(String words, String input) throws IOException {
+            Path file = Files.writeString(home.resolve("input"), input);
+            return scenario.unibus().run(builder(words).redirectInput(file.toFile()), LIMIT);
+        }
+
+        Running start(String words, String... further) throws IOException {
+            Path log = Files.createTempFile(home, "command-", ".out");
+            ProcessBuilder builder = builder(words).redirectErrorStream(true).redirectOutput(log.toFile());
+            builder.command().addAll(List.of(further));
+            return new Running(builder.start(), log);
+        }
+
+        private ProcessBuilder builder(String words) {
+            ProcessBuilder builder = scenario.unibus().builder(List.of(words.split(" ", -1)));
+            builder.command().set(0, launcher());
+            builder.environment().put("UNIBUS_JAR", jar());
+            builder.environment().put("XDG_CONFIG_HOME", home.toString());
+            return builder;
+        }
+    }
+
+    /** A command whose output and errors go to one file. */
+    private record Running(Process process, Path log) implements AutoCloseable {
+        void write(String text) throws IOException {
+            process.getOutputStream().write(text.getBytes(UTF_8));
+            process.getOutputStream().flush();
+        }
+
+        /** Waits until the command has printed a match of a pattern, and returns the match. */
+        String await(String pattern) {
+            return Await.value(pattern + " in " + log, LIMIT, () -> {
+                boolean isAlive = process.isAlive();
+                String printed = contentOf(log.toFile(), UTF_8);
+                Optional<String> match = Pattern.compile(pattern)
+                        .matcher(printed)
+                        .results()
+                        .map(MatchResult::group)
+                        .findFirst();
+                assertThat(isAlive || match.isPresent())
+                        .as("the command has exited: %s", printed)
+                        .isTrue();
+                return match;
+            });
+        }
+
+        @Override
+        public void close() {
+            process.destroy();
+            Await.until("the exit of the command that writes " + log, LIMIT, () -> !process.isAlive());
+        }
+    }
+}
