@@ -35,12 +35,12 @@ public final class HistorySnapshot implements AutoCloseable {
         return snapshot;
     }
 
-    /** Returns the histories of the given rooms, as far as there were any. */
+    /** Returns the histories of the given rooms, as far as there were any and they can be read. */
     public HistorySource of(Map<RoomId, HistoryPolicy> rooms) {
         if (!rooms.isEmpty() && failure.isPresent()) {
             throw failure.get();
         }
-        return export.map(histories -> histories.of(rooms)).orElse(HistorySource.NONE);
+        return export.map(histories -> histories.readableOf(rooms)).orElse(HistorySource.NONE);
     }
 
     /** Returns the number of messages in the histories of the given rooms; empty if that is unknown. */

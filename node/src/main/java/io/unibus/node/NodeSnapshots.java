@@ -15,9 +15,13 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.inject.Inject;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Takes whole snapshots of a running node, with the histories of its rooms, in bounded memory. Thread-safe. */
+/** Takes snapshots of a running node, with the histories of its rooms, in bounded memory. Thread-safe. */
 final class NodeSnapshots {
+    private static final Logger log = LoggerFactory.getLogger(NodeSnapshots.class);
+
     private final NodeConfig config;
     private final NodeBus bus;
 
@@ -31,11 +35,11 @@ final class NodeSnapshots {
      * Writes a snapshot to a stream, which stays open.
      *
      * @param progress may throw to end the work
-     * @throws io.unibus.store.errors.StoreException when the records or a history cannot be read now
+     * @throws io.unibus.store.errors.StoreException when the records or the list of histories cannot be read now
      */
-    SnapshotSummary write(OutputStream out, ProgressListener progress) throws IOException {
+    void write(OutputStream out, ProgressListener progress) throws IOException {
         try (HistorySnapshot histories = HistorySnapshot.take(() -> Optional.of(HistoryAccount.of(bus)))) {
-            return readRecords(records -> {
+            SnapshotSummary written = readRecords(records -> {
                 try {
                     return SnapshotFile.write(
                             out,
@@ -47,6 +51,9 @@ final class NodeSnapshots {
                     throw new UncheckedIOException(e);
                 }
             });
+            if (written.oversized() > 0) {
+                log.warn("the backup leaves out {} messages of more than 1 MiB", written.oversized());
+            }
         } catch (UncheckedIOException e) {
             throw e.getCause();
         }

@@ -17,6 +17,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import io.nats.client.Options;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -183,6 +184,21 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.undertow..", "org.xnio..")
                 .because("the library that serves HTTP can then be replaced without touching what is served")
+                .check(unibus);
+    }
+
+    @Test
+    void optionsOfNatsConnectionsAreMadeInOnePlace() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.unibus.node..")
+                .and()
+                .doNotHaveSimpleName("ConnectionOptions")
+                .should()
+                .callMethod(Options.class, "builder")
+                .orShould()
+                .callConstructor(Options.Builder.class)
+                .because("a connection without its filter stops reading at a member's malformed header")
                 .check(unibus);
     }
 

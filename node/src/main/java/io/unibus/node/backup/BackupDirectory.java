@@ -1,5 +1,6 @@
 package io.unibus.node.backup;
 
+import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.Integrity;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotFile;
@@ -25,13 +26,15 @@ import java.util.stream.Stream;
 
 /**
  * The backups of one node in a directory, named like {@code a-20261121T085000Z.unibus}. A file has such a name only once
- * it was verified. Other files, such as the backups of other nodes, are never touched. Not thread-safe.
+ * it was verified. The name of a backup that lacks a history ends with {@code .unibus.partial}.
+ * Other files, such as the backups of other nodes, are never touched. Not thread-safe.
  */
 final class BackupDirectory {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT)
             .withResolverStyle(ResolverStyle.STRICT)
             .withZone(ZoneOffset.UTC);
     private static final String SUFFIX = ".unibus";
+    private static final String PARTIAL_SUFFIX = SUFFIX + ".partial";
 
     private final Path path;
     private final String prefix;
@@ -43,10 +46,13 @@ final class BackupDirectory {
         this.unverified = path.resolve("." + node + ".unverified");
     }
 
-    /** Returns the times of the backups, the latest first. */
+    /** A verified backup, which is partial if any history has failed. */
+    record Added(Path file, List<HistoryFailure> failures) {}
+
+    /** Returns the times of the complete backups, the latest first. */
     List<Instant> times() throws IOException {
         return names().stream()
-                .flatMap(name -> timeOf(name).stream())
+                .flatMap(name -> timeOf(name, SUFFIX).stream())
                 .sorted(Comparator.reverseOrder())
                 .toList();
     }
@@ -56,7 +62,7 @@ final class BackupDirectory {
      *
      * @param time in whole seconds
      */
-    Path add(Instant time, BackupSource source, ProgressListener progress) throws IOException {
+    Added add(Instant time, BackupSource source, ProgressListener progress) throws IOException {
         if (!Files.isDirectory(path)) {
             Files.createDirectories(path, mode("rwx------"));
         }
@@ -65,9 +71,11 @@ final class BackupDirectory {
             write(source, progress);
             try (SnapshotFile snapshot = SnapshotFile.open(unverified, SnapshotFile.Coding.PLAIN, progress)) {
                 Integrity.require(snapshot);
+                List<HistoryFailure> failures = snapshot.summary().failures();
+                Path file = fileOf(time, failures.isEmpty() ? SUFFIX : PARTIAL_SUFFIX);
+                SnapshotFile.publish(unverified, file);
+                return new Added(file, failures);
             }
-            SnapshotFile.publish(unverified, fileOf(time));
-            return fileOf(time);
         } finally {
             Files.deleteIfExists(unverified);
         }
@@ -85,13 +93,22 @@ final class BackupDirectory {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
-    /** Deletes the oldest backups beyond a number. Keeps the one just made, even if a wrong clock has dated others later. */
+    /** Deletes the oldest complete backups beyond a number. Keeps the one just made, even if a wrong clock has dated others later. */
     void trim(int keep, Instant made) throws IOException {
         for (Instant old : times().stream()
                 .filter(time -> !time.equals(made))
                 .skip(keep - 1L)
                 .toList()) {
-            Files.deleteIfExists(fileOf(old));
+            Files.deleteIfExists(fileOf(old, SUFFIX));
+        }
+    }
+
+    /** Deletes the partial backups, except for the backup just made. */
+    void deletePartialsExcept(Path made) throws IOException {
+        for (String name : names()) {
+            if (timeOf(name, PARTIAL_SUFFIX).isPresent() && !made.endsWith(name)) {
+                Files.deleteIfExists(path.resolve(name));
+            }
         }
     }
 
@@ -104,17 +121,17 @@ final class BackupDirectory {
         }
     }
 
-    private Path fileOf(Instant time) {
-        return path.resolve(prefix + TIME.format(time) + SUFFIX);
+    private Path fileOf(Instant time, String suffix) {
+        return path.resolve(prefix + TIME.format(time) + suffix);
     }
 
-    private Optional<Instant> timeOf(String name) {
-        if (!name.startsWith(prefix) || !name.endsWith(SUFFIX)) {
+    private Optional<Instant> timeOf(String name, String suffix) {
+        if (!name.startsWith(prefix) || !name.endsWith(suffix)) {
             return Optional.empty();
         }
         try {
             return Optional.of(
-                    TIME.parse(name.substring(prefix.length(), name.length() - SUFFIX.length()), Instant::from));
+                    TIME.parse(name.substring(prefix.length(), name.length() - suffix.length()), Instant::from));
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }

@@ -8,7 +8,6 @@ import io.unibus.store.snapshot.ProgressListener;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -16,6 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -30,6 +30,8 @@ public final class BackupKeeper implements AutoCloseable {
 
     /** The pause after a first failure. It doubles with each further one, up to the time between backups. */
     private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+
+    private static final int MOST_NAMED = 5;
 
     private final BackupConfig config;
     private final BackupDirectory directory;
@@ -96,24 +98,40 @@ public final class BackupKeeper implements AutoCloseable {
                 throw new CancellationException();
             }
         };
-        Path file = directory.add(now, source, untilClosed);
+        BackupDirectory.Added added = directory.add(now, source, untilClosed);
+        directory.deletePartialsExcept(added.file());
+        if (!added.failures().isEmpty()) {
+            retryLater(Level.WARN, describePartial(added));
+            return;
+        }
         lastGood = Optional.of(now);
         nextPause = FIRST_PAUSE;
-        log.info("backup written and verified: {}", file);
+        log.info("backup written and verified: {}", added.file());
         directory.trim(config.keep(), now);
         problem = Optional.empty();
     }
 
+    private static String describePartial(BackupDirectory.Added backup) {
+        return backup.file() + " is partial. It has everything but "
+                + backup.failures().size() + " histories, among them "
+                + backup.failures().stream()
+                        .limit(MOST_NAMED)
+                        .map(failure -> "room " + failure.room() + " (" + failure.reason() + ")")
+                        .collect(Collectors.joining(", "));
+    }
+
     private void failed(Exception failure) {
+        boolean isTransient = failure instanceof StoreException && !(failure instanceof StoreUnusableException);
+        retryLater(isTransient ? Level.WARN : Level.ERROR, reasonOf(failure));
+        log.debug("the cause of the failed backup", failure);
+    }
+
+    private void retryLater(Level level, String reason) {
         pausedAt = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         pause = nextPause.compareTo(config.every()) < 0 ? nextPause : config.every();
         nextPause = pause.multipliedBy(2);
-        String reason = reasonOf(failure);
         problem = Optional.of(reason);
-        boolean isTransient = failure instanceof StoreException && !(failure instanceof StoreUnusableException);
-        log.atLevel(isTransient ? Level.WARN : Level.ERROR)
-                .log("the backup failed, and is tried again in {} s: {}", pause.toSeconds(), reason);
-        log.debug("the cause of the failed backup", failure);
+        log.atLevel(level).log("the backup failed, and is tried again in {} s: {}", pause.toSeconds(), reason);
     }
 
     private static String reasonOf(Exception failure) {

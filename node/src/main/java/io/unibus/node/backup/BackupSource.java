@@ -8,7 +8,7 @@ import java.io.OutputStream;
 @FunctionalInterface
 public interface BackupSource {
     /**
-     * Writes a whole snapshot with the histories to a stream, which stays open.
+     * Writes a snapshot with the histories that can be read to a stream, which stays open.
      *
      * @param progress may throw to end the work
      */

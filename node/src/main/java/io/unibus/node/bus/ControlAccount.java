@@ -9,6 +9,7 @@ import io.nats.client.Options;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.keys.KeyLogin;
+import io.unibus.node.bus.system.ConnectionOptions;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.node.tls.TrustedCa;
@@ -89,16 +90,11 @@ public final class ControlAccount implements AutoCloseable {
     private static ControlAccount logIn(String url, Path clusterKey, Optional<SSLContext> tls, String accountName) {
         BusKeys user = BusKeys.user(ClusterKey.loadExisting(clusterKey), accountName);
         LastError error = new LastError();
-        Options.Builder options = Options.builder()
-                .server(url)
+        Options.Builder options = ConnectionOptions.of(url, "unibus command", new KeyLogin(user))
                 .hostnameResolveMode(
                         Options.HostnameResolveMode.HappyEyeballs) // or TLS checks the address, not the name
-                .connectionName("unibus command")
-                .authHandler(new KeyLogin(user))
                 .connectionTimeout(LOGIN_LIMIT)
                 .noReconnect()
-                .reconnectBufferSize(0)
-                .reportNoResponders()
                 .errorListener(error);
         tls.ifPresent(options::sslContext);
         try {

@@ -5,9 +5,9 @@ import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Message;
 import io.nats.client.Nats;
-import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.unibus.client.Identity;
+import io.unibus.node.bus.system.ConnectionOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,10 +30,7 @@ final class BusTap implements AutoCloseable {
     }
 
     static BusTap connect(String bus, Identity member, String subject) throws IOException, InterruptedException {
-        Connection connection = Nats.connect(Options.builder()
-                .server(bus)
-                .connectionName("unibus demo")
-                .authHandler(new Login(member))
+        Connection connection = Nats.connect(ConnectionOptions.of(bus, "unibus demo", new Login(member))
                 .connectionTimeout(LIMIT)
                 .noReconnect()
                 .errorListener(new ErrorListener() {})

@@ -12,9 +12,10 @@ import java.util.function.LongSupplier;
  * @param equal the messages that both have
  * @param expired the messages before the beginning of the stream
  * @param beyond the messages after the end of the stream
+ * @param oversized the messages that no import writes
  * @param difference the position of a message that the stream lacks between its ends, or where it has another
  */
-record HistoryComparison(long equal, long expired, long beyond, OptionalLong difference) {
+record HistoryComparison(long equal, long expired, long beyond, long oversized, OptionalLong difference) {
     /**
      * Compares the messages. Those that only the stream has are ignored: they may have expired in the history.
      *
@@ -26,6 +27,7 @@ record HistoryComparison(long equal, long expired, long beyond, OptionalLong dif
         long equal = 0;
         long expired = 0;
         long beyond = 0;
+        long oversized = 0;
         long knownFirst = 0;
         Optional<SnapshotMessage> found = stream.next();
         for (var wanted = history.next(); wanted.isPresent(); wanted = history.next()) {
@@ -39,14 +41,16 @@ record HistoryComparison(long equal, long expired, long beyond, OptionalLong dif
             }
             if (position > last) {
                 beyond++;
+            } else if (isMissing && wanted.get().isOversized()) {
+                oversized++;
             } else if (isMissing && position < knownFirst) {
                 expired++;
             } else if (found.filter(wanted.get()::isSameAs).isPresent()) {
                 equal++;
             } else {
-                return new HistoryComparison(equal, expired, beyond, OptionalLong.of(position));
+                return new HistoryComparison(equal, expired, beyond, oversized, OptionalLong.of(position));
             }
         }
-        return new HistoryComparison(equal, expired, beyond, OptionalLong.empty());
+        return new HistoryComparison(equal, expired, beyond, oversized, OptionalLong.empty());
     }
 }

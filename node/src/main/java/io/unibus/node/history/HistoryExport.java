@@ -5,8 +5,10 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotHistory;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,12 +22,9 @@ import java.util.Set;
  * method throws {@link StoreUnavailableException} when the servers do not answer.
  */
 public final class HistoryExport {
-    /** Limits the time that is spent on a bus that answers for no stream. */
-    private static final int MOST_FAILURES = 16;
-
     private final TransferStreams streams;
     private final Map<RoomId, HistoryRange> ranges = new HashMap<>();
-    private final Map<RoomId, StoreUnavailableException> failures = new HashMap<>();
+    private final Map<RoomId, HistoryFailure> failures = new HashMap<>();
 
     private HistoryExport(TransferStreams streams) {
         this.streams = streams;
@@ -38,7 +37,11 @@ public final class HistoryExport {
      * @param account leads to the account {@code HISTORY}
      */
     public static HistoryExport begin(ConnectionSource account) {
-        HistoryExport export = new HistoryExport(new TransferStreams(account, HistorySubjects.DIRECT));
+        return begin(account, TransferStreams.PATIENCE);
+    }
+
+    static HistoryExport begin(ConnectionSource account, Duration patience) {
+        HistoryExport export = new HistoryExport(new TransferStreams(account, HistorySubjects.DIRECT, patience));
         // One by one: the list of all streams silently leaves out those without a leader.
         for (String name : export.streams.names()) {
             BusSubjects.roomOfHistory(name).ifPresent(export::fixEnd);
@@ -49,51 +52,94 @@ public final class HistoryExport {
     private void fixEnd(RoomId room) {
         try {
             // After one failure, elections have had their time.
-            Optional<TransferStreams.State> state =
-                    failures.isEmpty() ? streams.state(room) : streams.stateAtOnce(room);
-            state.ifPresent(found -> ranges.put(room, found.range()));
+            streams.stateOfListed(room, failures.isEmpty()).ifPresent(found -> ranges.put(room, found.range()));
         } catch (StoreUnavailableException e) {
-            if (failures.size() == MOST_FAILURES || Thread.currentThread().isInterrupted()) {
-                throw e;
-            }
-            failures.put(room, e);
+            failures.put(room, streams.confine(room, e));
         }
     }
 
-    /** Returns whether {@link #of} succeeds for the given rooms. */
+    /** Returns whether {@link #allOf} succeeds for the given rooms. */
     public boolean canRead(Set<RoomId> rooms) {
         return failures.keySet().stream().noneMatch(rooms::contains);
     }
 
-    /** Returns the histories of the given rooms, without those that had no stream. */
-    public HistorySource of(Map<RoomId, HistoryPolicy> rooms) {
+    /** Returns the histories of the given rooms, without those that had no stream. Fails if one cannot be read. */
+    public HistorySource allOf(Map<RoomId, HistoryPolicy> rooms) {
         failures.forEach((room, failure) -> {
             if (rooms.containsKey(room)) {
-                throw failure;
+                throw TransferStreams.errorOf(failure);
             }
         });
-        List<SnapshotHistory> histories = rooms.entrySet().stream()
-                .filter(room -> ranges.containsKey(room.getKey()))
-                .map(room -> new SnapshotHistory(
-                        room.getKey(), room.getValue(), range(room.getKey()).last()))
-                .sorted(Comparator.comparing(history -> history.room().value()))
-                .toList();
-        long count = histories.stream()
-                .map(history -> range(history.room()))
-                .mapToLong(range -> range.last() - range.first() + 1)
-                .sum();
-        return new Source(streams, histories, count);
+        return new Source(rooms, this::messagesOf);
+    }
+
+    /** Returns the histories of the given rooms as far as they can be read. The others are its failures. */
+    public HistorySource readableOf(Map<RoomId, HistoryPolicy> rooms) {
+        return new Source(rooms, this::messagesUntilFailure);
+    }
+
+    private HistorySource.Messages messagesOf(SnapshotHistory history) {
+        return streams.messages(history.room(), history.last());
+    }
+
+    private HistorySource.Messages messagesUntilFailure(SnapshotHistory history) {
+        HistorySource.Messages messages = messagesOf(history);
+        return () -> {
+            try {
+                return messages.next();
+            } catch (StoreUnavailableException e) {
+                failures.put(history.room(), streams.confine(history.room(), e));
+                return Optional.empty();
+            }
+        };
     }
 
     private HistoryRange range(RoomId room) {
         return Objects.requireNonNull(ranges.get(room));
     }
 
-    private record Source(TransferStreams streams, List<SnapshotHistory> histories, long count)
-            implements HistorySource {
+    private final class Source implements HistorySource {
+        private final Set<RoomId> rooms;
+        private final Reader reader;
+        private final List<SnapshotHistory> histories;
+        private final long count;
+
+        Source(Map<RoomId, HistoryPolicy> policies, Reader reader) {
+            this.rooms = policies.keySet();
+            this.reader = reader;
+            this.histories = policies.entrySet().stream()
+                    .filter(room -> ranges.containsKey(room.getKey()))
+                    .map(room -> new SnapshotHistory(
+                            room.getKey(), room.getValue(), range(room.getKey()).last()))
+                    .sorted(Comparator.comparing(history -> history.room().value()))
+                    .toList();
+            this.count = histories.stream()
+                    .map(history -> range(history.room()))
+                    .mapToLong(range -> range.last() - range.first() + 1)
+                    .sum();
+        }
+
+        @Override
+        public List<SnapshotHistory> histories() {
+            return histories;
+        }
+
+        @Override
+        public long count() {
+            return count;
+        }
+
+        @Override
+        public List<HistoryFailure> failures() {
+            return failures.values().stream()
+                    .filter(failure -> rooms.contains(failure.room()))
+                    .sorted(Comparator.comparing(failure -> failure.room().value()))
+                    .toList();
+        }
+
         @Override
         public Reader open() {
-            return history -> streams.messages(history.room(), history.last());
+            return reader;
         }
     }
 }

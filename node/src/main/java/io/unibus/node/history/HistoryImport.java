@@ -5,11 +5,13 @@ import io.unibus.node.host.FatalException;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotHistory;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +23,9 @@ import java.util.function.BiConsumer;
  *
  * <p>Nothing can be appended to a stream under its old time, so a stream that has only a beginning of its history is
  * replaced as a whole, as is one that never had a message. A stream with other messages is a conflict, and never changed.
+ *
+ * <p>A migration stops at a history that it cannot copy, since it retires its source. Any other import goes on with the
+ * next history, and has {@link #failures}.
  */
 public final class HistoryImport {
     /** The nodes create the missing stream of a room too, every few seconds, and may be first. */
@@ -35,13 +40,16 @@ public final class HistoryImport {
     /** The histories that were found equal on both sides, which a later copy need not read again unless they have grown. */
     private final Map<RoomId, Verified> verified = new HashMap<>();
 
+    private final Map<RoomId, HistoryFailure> failures = new LinkedHashMap<>();
+
     /**
      * The bus that receives histories.
      *
      * @param account leads to its account {@code HISTORY}
      * @param subjects those that it is known to feed
      * @param replicas the number of replicas of new streams
-     * @param isUnfinishedMigration whether a stream that ends before its history begins is an earlier copy of it
+     * @param isUnfinishedMigration whether every history must be copied, and a stream that ends before its history
+     *     begins is an earlier copy of it
      */
     public record Target(
             ConnectionSource account, HistorySubjects subjects, int replicas, boolean isUnfinishedMigration) {}
@@ -51,19 +59,24 @@ public final class HistoryImport {
      *
      * @param written those that this import has written, or would write
      * @param expired those that were too old, or too many, for the limits of their room
+     * @param oversized those that were left out because no server restores them
      */
-    public record Counts(long written, long alreadyThere, long expired) {
-        public static final Counts ZERO = new Counts(0, 0, 0);
+    public record Counts(long written, long alreadyThere, long expired, long oversized) {
+        public static final Counts ZERO = new Counts(0, 0, 0, 0);
 
         Counts plus(Counts other) {
-            return new Counts(written + other.written, alreadyThere + other.alreadyThere, expired + other.expired);
+            return new Counts(
+                    written + other.written,
+                    alreadyThere + other.alreadyThere,
+                    expired + other.expired,
+                    oversized + other.oversized);
         }
     }
 
     private record Verified(long last, Counts counts) {}
 
     public HistoryImport(Target target, ProgressListener progress) {
-        this.streams = new TransferStreams(target.account(), target.subjects());
+        this.streams = new TransferStreams(target.account(), target.subjects(), TransferStreams.PATIENCE);
         this.target = target;
         this.progress = progress;
     }
@@ -71,32 +84,62 @@ public final class HistoryImport {
     /**
      * Returns what {@link #copy} would do, and changes nothing.
      *
-     * @throws FatalException when a stream has other messages than its history
+     * @throws FatalException when a stream of a migration has other messages than its history
      */
     public Counts check(HistorySource source) {
         plan(source);
         Counts found = counts(source);
-        return found.plus(new Counts(Math.max(0, source.count() - found.alreadyThere() - found.expired()), 0, 0));
+        return found.plus(new Counts(
+                Math.max(0, source.count() - found.alreadyThere() - found.expired() - found.oversized()), 0, 0, 0));
     }
 
     /**
      * Copies the histories that the bus lacks in whole or in part. May be called again when they have grown.
      *
-     * @throws FatalException when a stream has other messages than its history; nothing is written then
-     * @throws StoreUnavailableException when the servers do not take a history; another copy completes this one
+     * @throws FatalException when a stream of a migration has other messages than its history; nothing is written then
+     * @throws StoreUnavailableException when the servers do not answer at all, or do not take a history of a
+     *     migration; another copy completes this one
      */
     public Counts copy(HistorySource source) {
+        failures.clear();
         List<SnapshotHistory> lacking = plan(source);
         for (int attempt = 0; !lacking.isEmpty(); attempt++) {
             if (attempt == MOST_ATTEMPTS) {
-                throw changedMeanwhile(lacking.get(0).room(), "is created by others again and again");
+                lacking.forEach(history ->
+                        fail(history.room(), changedMeanwhile(history.room(), "is created by others again and again")));
+                break;
             }
             List<SnapshotHistory> written = write(source, lacking);
             forEach(source, written, ProgressListener.Step.VERIFY_HISTORIES, this::verify);
-            written.forEach(history -> streams.awaitReplicas(history.room()));
+            written.forEach(history -> attempt(history.room(), () -> streams.awaitReplicas(history.room())));
             lacking = written.size() == lacking.size() ? List.of() : plan(source);
         }
         return counts(source);
+    }
+
+    /** Returns the histories that the last copy could not restore. */
+    public List<HistoryFailure> failures() {
+        return List.copyOf(failures.values());
+    }
+
+    /** Runs a step for the history of a room, unless an earlier step has failed. */
+    private void attempt(RoomId room, Runnable step) {
+        if (failures.containsKey(room)) {
+            return;
+        }
+        try {
+            step.run();
+        } catch (StoreUnavailableException e) {
+            fail(room, e);
+        }
+    }
+
+    private void fail(RoomId room, StoreUnavailableException error) {
+        if (target.isUnfinishedMigration()) {
+            throw error;
+        }
+        verified.remove(room);
+        failures.putIfAbsent(room, streams.confine(room, error));
     }
 
     private Counts counts(HistorySource source) {
@@ -117,7 +160,7 @@ public final class HistoryImport {
                 case PRESENT -> {}
             }
         });
-        if (!conflicts.isEmpty()) {
+        if (!conflicts.isEmpty() && target.isUnfinishedMigration()) {
             throw new FatalException(
                     ExitCode.UNEXPECTED,
                     "the target has other messages than the source in " + conflicts.size() + " histories, of the rooms "
@@ -125,6 +168,8 @@ public final class HistoryImport {
                             + "; none of them was changed or deleted. To do: use an empty target, or keep its messages"
                             + " with --no-histories");
         }
+        conflicts.forEach(room ->
+                failures.put(room, new HistoryFailure(room, "the target has other messages, which were not changed")));
         return lacking;
     }
 
@@ -158,7 +203,9 @@ public final class HistoryImport {
         if (last < history.last()) {
             return Verdict.LACKING;
         }
-        verified.put(history.room(), new Verified(last, new Counts(0, comparison.equal(), comparison.expired())));
+        verified.put(
+                history.room(),
+                new Verified(last, new Counts(0, comparison.equal(), comparison.expired(), comparison.oversized())));
         return Verdict.PRESENT;
     }
 
@@ -173,11 +220,27 @@ public final class HistoryImport {
                 return;
             }
             stream.ifPresent(earlier -> streams.delete(history.room()));
-            if (streams.restore(history, messages, target.replicas())) {
+            if (restore(history, messages)) {
                 written.add(history);
             }
         });
         return written;
+    }
+
+    /**
+     * Restores a history, and deletes a stream that has got only its beginning: new messages would get positions there
+     * that readers have passed. The nodes then create a stream above all of those.
+     */
+    private boolean restore(SnapshotHistory history, HistorySource.Messages messages) {
+        try {
+            return streams.restore(history, messages, target.replicas());
+        } catch (StoreUnavailableException e) {
+            fail(history.room(), e);
+            streams.state(history.room())
+                    .filter(stream -> stream.range().last() < history.last())
+                    .ifPresent(beginning -> streams.delete(history.room()));
+            return false;
+        }
     }
 
     private void verify(SnapshotHistory history, HistorySource.Messages messages) {
@@ -189,7 +252,10 @@ public final class HistoryImport {
                             + comparison.difference().getAsLong());
         }
         verified.put(
-                history.room(), new Verified(history.last(), new Counts(comparison.equal(), 0, comparison.expired())));
+                history.room(),
+                new Verified(
+                        history.last(),
+                        new Counts(comparison.equal(), 0, comparison.expired(), comparison.oversized())));
     }
 
     private HistoryComparison compare(RoomId room, HistorySource.Messages messages, long last) {
@@ -204,7 +270,7 @@ public final class HistoryImport {
         return new StoreUnavailableException(
                 "the copy of the history of room " + room + " " + finding
                         + ". To do: make sure that nobody uses the target yet, and try again",
-                null);
+                new HistoryUnavailableException("its copy " + finding));
     }
 
     /** Passes once over some histories of a source, and reports each message that is read. */
@@ -217,12 +283,13 @@ public final class HistoryImport {
         try (HistorySource.Reader reader = source.open()) {
             for (SnapshotHistory history : histories) {
                 HistorySource.Messages messages = reader.messagesOf(history);
-                action.accept(history, () -> {
+                HistorySource.Messages counted = () -> {
                     progress.at(step, done[0], source.count());
                     var message = messages.next();
                     done[0] += message.isPresent() ? 1 : 0;
                     return message;
-                });
+                };
+                attempt(history.room(), () -> action.accept(history, counted));
             }
         }
     }

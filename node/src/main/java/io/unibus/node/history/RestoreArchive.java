@@ -45,12 +45,8 @@ final class RestoreArchive {
     }
 
     void add(SnapshotMessage message) {
-        // Without a space after the colon, so that no message is larger than when it was published.
-        byte[] headers = message.id()
-                .map(id -> ascii("NATS/1.0\r\nNats-Msg-Id:" + id + "\r\n\r\n"))
-                .orElse(NOTHING);
         long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, message.storedAt());
-        entry(subject, nanos, message.position(), headers, message.data());
+        entry(subject, nanos, message.position(), ascii(message.headerBlock()), message.data());
         if (++messagesInFrame == MOST_FRAME_MESSAGES) {
             flush();
         }

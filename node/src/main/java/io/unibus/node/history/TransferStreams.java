@@ -10,6 +10,7 @@ import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotMessage;
@@ -28,7 +29,7 @@ import java.util.function.Supplier;
  */
 final class TransferStreams {
     /** Longer than an election, and than the time after which a server gives up a restore whose client has died. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
     private static final long PAUSE_MILLIS = 50;
@@ -37,12 +38,14 @@ final class TransferStreams {
     private final ConnectionSource account;
     private final JetStreamHistory streams;
     private final HistoryReader reader;
+    private final Duration patience;
 
     /** @param subjects those of restored streams, unless a stream has {@link HistorySubjects#ONE_WAY} already */
-    TransferStreams(ConnectionSource account, HistorySubjects subjects) {
+    TransferStreams(ConnectionSource account, HistorySubjects subjects, Duration patience) {
+        this.patience = patience;
         this.account = account;
         this.streams = new JetStreamHistory(account, () -> subjects, System::nanoTime);
-        this.reader = new HistoryReader(streams, System::nanoTime, PATIENCE);
+        this.reader = new HistoryReader(streams, System::nanoTime, patience);
     }
 
     /**
@@ -62,7 +65,14 @@ final class TransferStreams {
     }
 
     Set<String> names() {
-        return explaining("the histories cannot be listed", () -> streams.names(PATIENCE));
+        long deadline = deadline();
+        while (true) {
+            try {
+                return streams.names(patience);
+            } catch (HistoryUnavailableException e) { // also at once, while the servers elect their leader
+                pause(deadline, "the histories cannot be listed", String.valueOf(e.getMessage()));
+            }
+        }
     }
 
     /** Returns the state of a room's stream; empty if there is none. */
@@ -70,9 +80,36 @@ final class TransferStreams {
         return state(room, deadline());
     }
 
-    /** Returns the same as {@link #state(RoomId)}, but asks only once. */
-    Optional<State> stateAtOnce(RoomId room) {
-        return state(room, System.nanoTime());
+    /**
+     * Returns the state of a stream that was listed; empty if it was deleted since. A server that has not opened the
+     * stream yet also answers that there is none.
+     *
+     * @param isPatient false to ask only once
+     */
+    Optional<State> stateOfListed(RoomId room, boolean isPatient) {
+        long deadline = isPatient ? deadline() : System.nanoTime();
+        while (true) {
+            Optional<State> state = state(room, deadline);
+            if (state.isPresent() || !names().contains(BusSubjects.historyStream(room))) {
+                return state;
+            }
+            pause(deadline, room, "no server has opened it");
+        }
+    }
+
+    /** Returns an error as the failure of one history. Throws if it is not, because the work cannot go on at all. */
+    HistoryFailure confine(RoomId room, StoreUnavailableException error) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw error;
+        }
+        var unused = names();
+        Throwable reason = error.getCause() instanceof HistoryUnavailableException cause ? cause : error;
+        return new HistoryFailure(room, String.valueOf(reason.getMessage()));
+    }
+
+    /** Returns the error of a command that cannot do without a history. */
+    static StoreUnavailableException errorOf(HistoryFailure failure) {
+        return unavailable(failureOf(failure.room()), failure.reason());
     }
 
     private Optional<State> state(RoomId room, long deadline) {
@@ -163,7 +200,7 @@ final class TransferStreams {
                         () -> reader.read(
                                 room, before, HistoryReader.MOST_RECORDS, record -> RecordVisibility.Verdict.SHOWN));
                 page.addAll(read.records());
-                through = read.through() == before && state(room).isEmpty() ? last : read.through();
+                through = read.through() == before && stateOfListed(room, true).isEmpty() ? last : read.through();
                 if (through > before) {
                     return;
                 }
@@ -174,26 +211,27 @@ final class TransferStreams {
 
     void delete(RoomId room) {
         explaining(failureOf(room), () -> {
-            streams.delete(BusSubjects.historyStream(room), PATIENCE);
+            streams.delete(BusSubjects.historyStream(room), patience);
             return room;
         });
     }
 
     /**
      * Creates the stream of a history with its messages, with fewer replicas if servers are missing, but at least with a
-     * majority of them.
+     * majority of them. The position of an oversized message stays empty.
      *
      * @return false if the room has a stream already; one message was read then
      */
-    boolean restore(SnapshotHistory history, HistorySource.Messages messages, int replicas) {
+    boolean restore(SnapshotHistory history, HistorySource.Messages all, int replicas) {
+        HistorySource.Messages messages = () -> nextRestorable(all);
         Optional<SnapshotMessage> head = messages.next();
         long first = head.map(SnapshotMessage::position).orElse(history.last() + 1);
-        HistorySubjects subjects = explaining(failureOf(history.room()), () -> streams.newSubjects(PATIENCE));
+        HistorySubjects subjects = explaining(failureOf(history.room()), () -> streams.newSubjects(patience));
         for (int count = replicas; count > replicas / 2; count--) {
             StreamRestore restore = new StreamRestore(
                     account.connection(),
                     JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count),
-                    PATIENCE);
+                    patience);
             StreamRestore.Outcome outcome =
                     explaining(failureOf(history.room()), () -> restore.run(history, head, messages));
             if (outcome != StreamRestore.Outcome.TOO_FEW_SERVERS) {
@@ -203,19 +241,31 @@ final class TransferStreams {
         throw unavailable(failureOf(history.room()), "too few servers run, or have enough disk space for it");
     }
 
-    private static long deadline() {
-        return System.nanoTime() + PATIENCE.toNanos();
+    private static Optional<SnapshotMessage> nextRestorable(HistorySource.Messages messages) {
+        Optional<SnapshotMessage> next = messages.next();
+        while (next.filter(SnapshotMessage::isOversized).isPresent()) {
+            next = messages.next();
+        }
+        return next;
+    }
+
+    private long deadline() {
+        return System.nanoTime() + patience.toNanos();
     }
 
     private static void pause(long deadline, RoomId room, String problem) {
+        pause(deadline, failureOf(room), problem);
+    }
+
+    private static void pause(long deadline, String failure, String problem) {
         if (System.nanoTime() - deadline >= 0) {
-            throw unavailable(failureOf(room), problem);
+            throw unavailable(failure, problem);
         }
         try {
             Thread.sleep(PAUSE_MILLIS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw unavailable(failureOf(room), "interrupted");
+            throw unavailable(failure, "interrupted");
         }
     }
 
@@ -233,6 +283,7 @@ final class TransferStreams {
 
     private static StoreUnavailableException unavailable(String failure, String reason) {
         return new StoreUnavailableException(
-                failure + ": " + reason + ". To do: check that the nodes run and have disk space, and try again", null);
+                failure + ": " + reason + ". To do: check that the nodes run and have disk space, and try again",
+                new HistoryUnavailableException(reason));
     }
 }

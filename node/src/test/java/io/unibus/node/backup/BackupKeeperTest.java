@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.node.NodeStore;
 import io.unibus.node.SnapshotStores;
 import io.unibus.node.config.BackupConfig;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.snapshot.SnapshotFile;
+import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotSource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -35,6 +38,7 @@ class BackupKeeperTest {
 
     private Instant now = Instant.parse("2026-11-21T00:00:00Z");
     private BackupSource source = this::writeWhole;
+    private List<HistoryFailure> failures = List.of();
     private int attempts;
 
     @Test
@@ -92,6 +96,25 @@ class BackupKeeperTest {
     }
 
     @Test
+    void partialBackupSaysSoAndDisplacesNoCompleteOne() throws IOException {
+        keeper(1).backUpIfDue();
+        failures = List.of(new HistoryFailure(new RoomId("r"), "it has no leader"));
+        after(EVERY, keeper(1));
+        BackupKeeper restarted = keeper(1);
+
+        after(Duration.ofMinutes(1), restarted);
+
+        assertThat(names()).containsExactlyInAnyOrder(FIRST, "a-20261121T060100Z.unibus.partial");
+        assertThat(restarted.state().age()).contains(EVERY.plusMinutes(1));
+        assertThat(restarted.state().problem().orElseThrow()).contains("is partial", "room r (it has no leader)");
+
+        failures = List.of();
+        after(Duration.ofMinutes(1), restarted);
+        assertThat(names()).containsExactly("a-20261121T060200Z.unibus");
+        assertThat(restarted.state().problem()).isEmpty();
+    }
+
+    @Test
     void pausesBetweenFailuresGrow() {
         source = (out, progress) -> {
             throw new SnapshotException("no quorum");
@@ -139,7 +162,16 @@ class BackupKeeperTest {
     private void writeWhole(OutputStream out, ProgressListener progress) throws IOException {
         NodeStore.open(dataDir, Duration.ofSeconds(5)).close();
         try (SnapshotSource records = SnapshotStores.ofDatabase(dataDir.resolve("unibus.db"))) {
-            SnapshotFile.write(out, SnapshotFile.Coding.PLAIN, records, HistorySource.NONE, progress);
+            SnapshotFile.write(
+                    out, SnapshotFile.Coding.PLAIN, records, new UnreadHistories(List.of(), 0, failures), progress);
+        }
+    }
+
+    private record UnreadHistories(List<SnapshotHistory> histories, long count, List<HistoryFailure> failures)
+            implements HistorySource {
+        @Override
+        public Reader open() {
+            return NONE.open();
         }
     }
 }

@@ -28,7 +28,6 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -48,34 +47,6 @@ final class HistoryHeadersIT {
     private static final int RANDOM_BLOCKS = Integer.getInteger("unibus.header.blocks", 200);
     private static final RoomPolicy KEPT =
             new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 256L << 20));
-
-    private static final List<String> KNOWN_BLOCKS = List.of(
-            "x",
-            "xx",
-            "xxx",
-            "NATS/1.0 404 xx",
-            "NATS/1.0 204 EOB\r\n\r\n",
-            "NATS/1.0\r\n" + "a:\r\n".repeat(250_000) + "\r\n");
-    private static final List<String> BEGINNINGS =
-            List.of("", "NATS/1.0", "NATS/1.0\r\n", "NATS/1.0\r\n", "NATS/1.0 404 ", "NATS/1.0 100 ", "NATS/1.0 503");
-    private static final List<String> PIECES = List.of(
-            "\r\n", "\r\n", "\r\n\r\n", "\r", "\n", ":", " ", "\t", "0", "1", "-1", "all", "{}", "9".repeat(30));
-    /** The headers that mean something to the server or to a reader, after {@code Nats-}. */
-    private static final List<String> NAMES = List.of(
-            "Sequence",
-            "Time-Stamp",
-            "Stream",
-            "Subject",
-            "Msg-Id",
-            "Num-Pending",
-            "Request-Info",
-            "Rollup",
-            "TTL",
-            "Incr",
-            "Schedule",
-            "Batch-Id",
-            "Expected-Last-Sequence",
-            "Trace-Only");
 
     private static TestNode node;
     private static Path data;
@@ -175,26 +146,6 @@ final class HistoryHeadersIT {
     private static Stream<String> blocks() {
         long seed = Long.getLong("unibus.seed", System.nanoTime());
         System.out.println("HistoryHeadersIT: seed " + seed);
-        Random random = new Random(seed);
-        return Stream.concat(
-                KNOWN_BLOCKS.stream(), Stream.generate(() -> block(random)).limit(RANDOM_BLOCKS));
-    }
-
-    private static String block(Random random) {
-        String pieces =
-                Stream.generate(() -> piece(random)).limit(random.nextInt(8)).collect(Collectors.joining());
-        return any(BEGINNINGS, random) + pieces + (random.nextBoolean() ? "\r\n\r\n" : "");
-    }
-
-    private static String piece(Random random) {
-        return switch (random.nextInt(4)) {
-            case 0 -> "\r\nNats-" + any(NAMES, random) + ": ";
-            case 1 -> String.valueOf((char) random.nextInt(256));
-            default -> any(PIECES, random);
-        };
-    }
-
-    private static String any(List<String> texts, Random random) {
-        return texts.get(random.nextInt(texts.size()));
+        return OddHeaders.blocks(new Random(seed), RANDOM_BLOCKS);
     }
 }

@@ -8,16 +8,20 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * The kinds of lines that follow the manifest of the records: each history with its messages after it, and last their
- * manifest.
+ * The kinds of lines that follow the manifest of the records: each history with its messages after it, then the
+ * histories that could not be read, and last their manifest.
  */
 enum HistoryLine {
     HISTORY("history"),
     MESSAGE("message"),
+    FAILURE("incomplete_history"),
     MANIFEST("history_manifest");
 
-    /** The maximum length of a line; longer than the 1 MiB that the bus allows a message, in base64. */
-    static final int MAX_BYTES = 3 * 512 * 1024;
+    /**
+     * The maximum length of a line. Files of 0.2.0 may have oversized messages: a trace takes 6 MiB for 1 MiB of escaped
+     * headers, and a third more in base64.
+     */
+    static final int MAX_BYTES = 12 << 20;
 
     private final String field;
 

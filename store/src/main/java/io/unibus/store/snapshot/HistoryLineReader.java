@@ -30,8 +30,9 @@ final class HistoryLineReader implements HistorySource.Reader {
     }
 
     /** The histories of a file that was verified. */
-    record Contents(List<SnapshotHistory> histories, HistoryManifest manifest) {
-        static final Contents NONE = new Contents(List.of(), HistoryManifest.EMPTY);
+    record Contents(
+            List<SnapshotHistory> histories, HistoryManifest manifest, List<HistoryFailure> failures, long oversized) {
+        static final Contents NONE = new Contents(List.of(), HistoryManifest.EMPTY, List.of(), 0);
     }
 
     /**
@@ -43,6 +44,7 @@ final class HistoryLineReader implements HistorySource.Reader {
         return file.locating(() -> {
             List<SnapshotHistory> histories = new ArrayList<>();
             long messages = 0;
+            long oversized = 0;
             line = file.nextHistoryLine();
             while (HistoryLine.of(line) == HistoryLine.HISTORY) {
                 SnapshotHistory history = history(policies);
@@ -50,16 +52,27 @@ final class HistoryLineReader implements HistorySource.Reader {
                 histories.add(history);
                 long position = 0;
                 for (advance(); HistoryLine.of(line) == HistoryLine.MESSAGE; advance()) {
-                    position = requireOrder(position, message(), history);
+                    SnapshotMessage message = message();
+                    position = requireOrder(position, message, history);
+                    oversized += message.isOversized() ? 1 : 0;
                     progress.at(ProgressListener.Step.CHECK_HISTORIES, ++messages, 0);
                 }
             }
+            List<HistoryFailure> failures = failures();
             HistoryManifest read = new HistoryManifest(
                     histories.size(), messages, HexFormat.of().formatHex(digest.digest()));
             requireManifest(read);
             file.requireEnd();
-            return new Contents(List.copyOf(histories), read);
+            return new Contents(List.copyOf(histories), read, failures, oversized);
         });
+    }
+
+    private List<HistoryFailure> failures() throws IOException {
+        List<HistoryFailure> failures = new ArrayList<>();
+        for (; HistoryLine.of(line) == HistoryLine.FAILURE; advance()) {
+            failures.add(HistoryFailure.fromJson(HistoryLine.FAILURE.fieldsOf(line)));
+        }
+        return List.copyOf(failures);
     }
 
     @Override

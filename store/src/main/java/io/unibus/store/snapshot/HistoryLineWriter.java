@@ -14,8 +14,10 @@ final class HistoryLineWriter {
         this.out = out;
     }
 
-    HistoryManifest write(HistorySource source, ProgressListener progress) throws IOException {
+    SnapshotSummary write(SnapshotManifest records, HistorySource source, ProgressListener progress)
+            throws IOException {
         long done = 0;
+        long oversized = 0;
         try (HistorySource.Reader reader = source.open()) {
             for (SnapshotHistory history : source.histories()) {
                 writeLine(HistoryLine.HISTORY.with(json -> {
@@ -24,15 +26,23 @@ final class HistoryLineWriter {
                 }));
                 HistorySource.Messages messages = reader.messagesOf(history);
                 for (var message = messages.next(); message.isPresent(); message = messages.next()) {
-                    writeLine(HistoryLine.MESSAGE.with(message.get()::writeFields));
-                    progress.at(ProgressListener.Step.WRITE_HISTORIES, ++done, source.count());
+                    if (message.get().isOversized()) {
+                        oversized++;
+                    } else {
+                        writeLine(HistoryLine.MESSAGE.with(message.get()::writeFields));
+                        done++;
+                    }
+                    progress.at(ProgressListener.Step.WRITE_HISTORIES, done + oversized, source.count());
                 }
             }
+        }
+        for (HistoryFailure failure : source.failures()) {
+            writeLine(HistoryLine.FAILURE.with(failure::writeFields));
         }
         HistoryManifest manifest = new HistoryManifest(
                 source.histories().size(), done, HexFormat.of().formatHex(digest.digest()));
         writeLine(HistoryLine.MANIFEST.with(manifest::writeFields));
-        return manifest;
+        return new SnapshotSummary(records, manifest, source.failures(), oversized);
     }
 
     private void writeLine(byte[] line) throws IOException {

@@ -31,6 +31,14 @@ public interface HistorySource {
     /** Returns the number of messages in all histories when their ends were fixed. */
     long count();
 
+    /**
+     * Returns the histories that are missing from {@link #histories}, or whose messages end early, ordered by the ids of
+     * their rooms. A pass may add to them.
+     */
+    default List<HistoryFailure> failures() {
+        return List.of();
+    }
+
     /** Begins a pass over the histories. The caller closes the result. */
     Reader open();
 

@@ -156,11 +156,11 @@ public final class SnapshotFile implements SnapshotSource {
     }
 
     public SnapshotSummary summary() {
-        return new SnapshotSummary(manifest, contents.manifest());
+        return new SnapshotSummary(manifest, contents.manifest(), contents.failures(), contents.oversized());
     }
 
     public HistorySource histories() {
-        return contents.histories().isEmpty() ? HistorySource.NONE : new Histories();
+        return contents.histories().isEmpty() && contents.failures().isEmpty() ? HistorySource.NONE : new Histories();
     }
 
     @Override
@@ -235,6 +235,11 @@ public final class SnapshotFile implements SnapshotSource {
         @Override
         public long count() {
             return contents.manifest().messages();
+        }
+
+        @Override
+        public List<HistoryFailure> failures() {
+            return contents.failures();
         }
 
         @Override

@@ -18,6 +18,10 @@ import java.util.regex.Pattern;
  */
 @SuppressWarnings("ArrayRecordComponent") // compared by isSameAs
 public record SnapshotMessage(long position, Instant storedAt, Optional<String> id, byte[] data) {
+    /** The most bytes of headers and data that nats-server restores: its {@code max_payload}. */
+    private static final int MAX_BYTES = 1 << 20;
+
+    private static final String VERSION_LINE = "NATS/1.0";
     private static final Pattern ID = Pattern.compile("[!-~]{1,1024}");
 
     /** The last time that nats-server can store, which counts nanoseconds in 63 bits. */
@@ -29,6 +33,27 @@ public record SnapshotMessage(long position, Instant storedAt, Optional<String> 
                 && storedAt.equals(other.storedAt)
                 && id.equals(other.id)
                 && Arrays.equals(data, other.data);
+    }
+
+    /**
+     * Returns whether the message is too large to be restored. No client can publish such a message, but the server
+     * stores its own report of any size in a history that a member names in {@code Nats-Trace-Dest}.
+     */
+    public boolean isOversized() {
+        return headerBlock().length() + data.length > MAX_BYTES;
+    }
+
+    /**
+     * Returns the NATS headers with which the message is restored. Their first line is empty if the usual one does not
+     * fit: its publisher may have shortened that line too, and readers repair it.
+     */
+    public String headerBlock() {
+        if (id.isEmpty()) {
+            return "";
+        }
+        String shortest = "\r\nNats-Msg-Id:" + id.get() + "\r\n\r\n";
+        boolean fits = VERSION_LINE.length() + shortest.length() + data.length <= MAX_BYTES;
+        return fits ? VERSION_LINE + shortest : shortest;
     }
 
     void writeFields(JsonWriter json) {

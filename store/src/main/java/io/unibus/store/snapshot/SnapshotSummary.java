@@ -1,4 +1,22 @@
 package io.unibus.store.snapshot;
 
-/** The manifests of a whole snapshot. Two snapshots are equal if their summaries are equal. */
-public record SnapshotSummary(SnapshotManifest records, HistoryManifest histories) {}
+import java.util.List;
+
+/**
+ * The manifests of a snapshot, and what an import of it will lack.
+ *
+ * @param failures the histories that could not be read; a snapshot with any is partial
+ * @param oversized the number of {@linkplain SnapshotMessage#isOversized oversized} messages that a writer has left out,
+ *     or that a file of 0.2.0 contains
+ */
+public record SnapshotSummary(
+        SnapshotManifest records, HistoryManifest histories, List<HistoryFailure> failures, long oversized) {
+    public SnapshotSummary {
+        failures = List.copyOf(failures);
+    }
+
+    /** Returns whether both snapshots have the same lines. */
+    public boolean hasSameContentAs(SnapshotSummary other) {
+        return records.equals(other.records) && histories.equals(other.histories);
+    }
+}

@@ -3,6 +3,7 @@ package io.unibus.store.snapshot;
 import io.unibus.protocol.JsonWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 
 /**
  * Writes a snapshot: a line with the version, the records in order, their manifest, and the histories. Not thread-safe;
@@ -38,9 +39,10 @@ final class SnapshotWriter {
         int version = earliestVersionFor(source, histories);
         boolean hasHistories = version > VERSION_WITHOUT_HISTORIES;
         writeLine(JsonWriter.object(json -> json.field(VERSION_FIELD, version)));
-        SnapshotSummary summary = new SnapshotSummary(
-                writeRecords(source, progress),
-                hasHistories ? new HistoryLineWriter(out).write(histories, progress) : HistoryManifest.EMPTY);
+        SnapshotManifest records = writeRecords(source, progress);
+        SnapshotSummary summary = hasHistories
+                ? new HistoryLineWriter(out).write(records, histories, progress)
+                : new SnapshotSummary(records, HistoryManifest.EMPTY, List.of(), 0);
         out.flush();
         return summary;
     }
@@ -51,7 +53,9 @@ final class SnapshotWriter {
                 return VERSION;
             }
         }
-        return histories.histories().isEmpty() ? VERSION_WITHOUT_HISTORIES : VERSION_WITHOUT_INVITATIONS;
+        return histories.histories().isEmpty() && histories.failures().isEmpty()
+                ? VERSION_WITHOUT_HISTORIES
+                : VERSION_WITHOUT_INVITATIONS;
     }
 
     private SnapshotManifest writeRecords(SnapshotSource source, ProgressListener progress) throws IOException {

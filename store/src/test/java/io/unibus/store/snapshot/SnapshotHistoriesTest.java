@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -89,6 +90,19 @@ final class SnapshotHistoriesTest {
             assertThat(messages.next()).isEmpty();
             assertThat(messages.next()).isEmpty();
         }
+    }
+
+    @Test
+    void oversizedMessageOfAnEarlierReleaseIsReadAndCounted() throws IOException {
+        SnapshotSummary written = write(Map.of(LAST, List.of(message(1, "x"))));
+        String text = Files.readString(file()).replace("\"eA\"", "\"" + "A".repeat(8 << 20) + "\"");
+        String histories = text.substring(text.indexOf("{\"history\":"), text.indexOf("{\"history_manifest\":"));
+        byte[] digest = ManifestBuilder.sha256().digest(histories.getBytes(StandardCharsets.UTF_8));
+        Files.writeString(
+                file(),
+                text.replace(written.histories().sha256(), HexFormat.of().formatHex(digest)));
+
+        assertThat(open().summary().oversized()).isOne();
     }
 
     @Test

@@ -4,7 +4,6 @@ import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
-import io.unibus.client.FilteredDataPort;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.KeyLogin;
@@ -144,20 +143,14 @@ public final class ControlConnection implements AutoCloseable {
     }
 
     private Login logIn(String address) throws IOException, InterruptedException {
-        Options.Builder options = Options.builder()
-                .server(address)
-                .connectionName("unibus node")
-                .authHandler(new KeyLogin(user))
+        Options.Builder options = ConnectionOptions.of(address, "unibus node", new KeyLogin(user))
                 .connectionTimeout(LOGIN_LIMIT)
                 .maxReconnects(-1)
                 // A handler instead of reconnectWait, whose jitter cannot be zero.
                 .reconnectDelayHandler(rounds -> rounds < SHORT_WAITS ? RECONNECT_WAIT : LONG_RECONNECT_WAIT)
                 .pingInterval(PING_INTERVAL)
                 .maxPingsOut(PINGS_WITHOUT_ANSWER)
-                .reconnectBufferSize(0) // never send a message late
-                .reportNoResponders()
                 .errorListener(new QuietErrors())
-                .dataPortType(FilteredDataPort.class.getName())
                 .connectionListener(this::connectionChanged);
         tls.ifPresent(options::sslContext);
         Connection connection = Nats.connect(options.build());

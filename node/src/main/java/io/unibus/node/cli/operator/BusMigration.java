@@ -123,7 +123,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
         } else {
             source = source.or(this::openSource);
             HistorySource histories = source.map(
-                            account -> HistoryExport.begin(account).of(rooms))
+                            account -> HistoryExport.begin(account).allOf(rooms))
                     .orElse(HistorySource.NONE);
             report = MessageReport.of(
                     verb, rooms.size(), histories.histories().size(), step.apply(copying(), histories));

@@ -1,11 +1,15 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.node.cli.terminal.PrintableText;
 import io.unibus.node.history.HistoryImport;
+import io.unibus.node.host.ExitCode;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.store.snapshot.HistoryFailure;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The part of a command's result that tells what became of the messages in histories.
@@ -14,14 +18,20 @@ import java.util.OptionalLong;
  * @param histories the number of histories that the counts are of
  * @param historiesLeft the number of rooms whose history was left out, or not found
  * @param messagesLeft the number of messages in those; empty if unknown
+ * @param failures the histories that should have been copied, and were not or only in part
  */
 record MessageReport(
-        String verb, long histories, HistoryImport.Counts counts, long historiesLeft, OptionalLong messagesLeft) {
+        String verb,
+        long histories,
+        HistoryImport.Counts counts,
+        long historiesLeft,
+        OptionalLong messagesLeft,
+        List<HistoryFailure> failures) {
     static final MessageReport NONE = left(0, OptionalLong.of(0));
 
     /** Returns the report of a command that has copied no history. */
     static MessageReport left(long histories, OptionalLong messages) {
-        return new MessageReport("copied", 0, HistoryImport.Counts.ZERO, histories, messages);
+        return new MessageReport("copied", 0, HistoryImport.Counts.ZERO, histories, messages, List.of());
     }
 
     /**
@@ -35,7 +45,36 @@ record MessageReport(
                 histories,
                 counts,
                 rooms - histories,
-                rooms == histories ? OptionalLong.of(0) : OptionalLong.empty());
+                rooms == histories ? OptionalLong.of(0) : OptionalLong.empty(),
+                List.of());
+    }
+
+    /** Returns this report with further failures. */
+    MessageReport with(List<HistoryFailure> more) {
+        return new MessageReport(
+                verb,
+                histories,
+                counts,
+                historiesLeft,
+                messagesLeft,
+                Stream.concat(failures.stream(), more.stream()).toList());
+    }
+
+    boolean isPartial() {
+        return !failures.isEmpty();
+    }
+
+    /** Names each incomplete history, says what to do about them, and returns the exit code of the command. */
+    int conclude(PrintWriter err, String advice) {
+        if (!isPartial()) {
+            return ExitCode.OK.code();
+        }
+        for (HistoryFailure failure : failures) {
+            err.println("unibus: the history of room " + failure.room() + " is incomplete: "
+                    + PrintableText.of(failure.reason()));
+        }
+        err.println("unibus: " + advice);
+        return ExitCode.UNEXPECTED.code();
     }
 
     void writeField(JsonWriter json) {
@@ -46,6 +85,12 @@ record MessageReport(
             fields.field("expired", counts.expired());
             fields.field("histories_left", historiesLeft);
             messagesLeft.ifPresent(left -> fields.field("left", left));
+            if (counts.oversized() > 0) {
+                fields.field("oversized", counts.oversized());
+            }
+            if (isPartial()) {
+                fields.array("incomplete", failures, HistoryFailure::writeFields);
+            }
         });
     }
 
@@ -60,6 +105,9 @@ record MessageReport(
         }
         if (counts.expired() > 0) {
             parts.add(counts.expired() + " have expired");
+        }
+        if (counts.oversized() > 0) {
+            parts.add(counts.oversized() + " of more than 1 MiB left out");
         }
         if (historiesLeft > 0) {
             parts.add(

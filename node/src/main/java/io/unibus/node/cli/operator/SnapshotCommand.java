@@ -19,6 +19,7 @@ import io.unibus.node.host.FatalException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.StoredFormat;
 import io.unibus.store.snapshot.Comparison;
+import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistoryManifest;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.Integrity;
@@ -26,6 +27,7 @@ import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotManifest;
+import io.unibus.store.snapshot.SnapshotSummary;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,6 +35,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -64,6 +67,10 @@ import picocli.CommandLine.Parameters;
             "  unibus snapshot verify backup.unibus"
         })
 public final class SnapshotCommand extends BaseCommand {
+    private static final String PARTIAL =
+            "the snapshot is partial: an import restores everything else. To do: keep your"
+                    + " last complete snapshot, and take another when all histories can be read";
+
     @Command(
             name = "export",
             description =
@@ -109,8 +116,8 @@ public final class SnapshotCommand extends BaseCommand {
             try (HistorySnapshot messages = HistorySnapshot.take(() -> store.openHistories(!histories.isLeftOut()))) {
                 SnapshotOutput.Written written = store.read(records -> output.write(records, messages));
                 print(this, json, written.manifest(), written.messages(), "snapshot written to " + file);
+                return written.messages().conclude(spec.commandLine().getErr(), PARTIAL);
             }
-            return ExitCode.OK.code();
         }
     }
 
@@ -163,7 +170,10 @@ public final class SnapshotCommand extends BaseCommand {
                         snapshot.manifest(),
                         messages,
                         comparison.missing() + " records written, " + comparison.equal() + " were there already");
-                return ExitCode.OK.code();
+                return messages.conclude(
+                        spec.commandLine().getErr(),
+                        "everything else was restored. To do: remove the cause and import again before members send to"
+                                + " these rooms, or do without their messages (--no-histories)");
             }
         }
 
@@ -171,10 +181,28 @@ public final class SnapshotCommand extends BaseCommand {
             HistorySource source = snapshot.histories();
             int count = source.histories().size();
             messages = MessageReport.left(count, OptionalLong.of(source.count()));
-            Consumer<HistoryImport.Target> copy = target -> messages = MessageReport.of(
-                    "copied and compared", count, count, new HistoryImport(target, progress).copy(source));
+            List<HistoryFailure> unread = histories.isLeftOut() ? List.of() : lackedBy(source);
+            messages = messages.with(unread);
+            Consumer<HistoryImport.Target> copy = target -> {
+                HistoryImport copying = new HistoryImport(target, progress);
+                HistoryImport.Counts counts = copying.copy(source);
+                messages = MessageReport.of(
+                                "copied and compared",
+                                count,
+                                count - copying.failures().size(),
+                                counts)
+                        .with(unread)
+                        .with(copying.failures());
+            };
             return store.importFrom(
                     snapshot, count == 0 || histories.isLeftOut() ? Optional.empty() : Optional.of(copy), progress);
+        }
+
+        private static List<HistoryFailure> lackedBy(HistorySource snapshot) {
+            return snapshot.failures().stream()
+                    .map(failure ->
+                            new HistoryFailure(failure.room(), "the snapshot is partial (" + failure.reason() + ")"))
+                    .toList();
         }
 
         /** Imports into the store of a data directory while holding its lock: a running node would not see the records. */
@@ -215,14 +243,22 @@ public final class SnapshotCommand extends BaseCommand {
         private int verify(ProgressListener progress) {
             try (SnapshotFile snapshot = source.open(progress)) {
                 Integrity.require(snapshot);
-                HistoryManifest histories = snapshot.summary().histories();
+                SnapshotSummary summary = snapshot.summary();
+                HistoryManifest histories = summary.histories();
                 MessageReport messages = MessageReport.of(
-                        "checked",
-                        histories.histories(),
-                        histories.histories(),
-                        new HistoryImport.Counts(histories.messages(), 0, 0));
-                print(this, json, snapshot.manifest(), messages, "complete and unchanged");
-                return ExitCode.OK.code();
+                                "checked",
+                                histories.histories(),
+                                histories.histories(),
+                                new HistoryImport.Counts(
+                                        histories.messages() - summary.oversized(), 0, 0, summary.oversized()))
+                        .with(summary.failures());
+                print(
+                        this,
+                        json,
+                        snapshot.manifest(),
+                        messages,
+                        messages.isPartial() ? "unchanged" : "complete and unchanged");
+                return messages.conclude(spec.commandLine().getErr(), PARTIAL);
             }
         }
     }
@@ -274,7 +310,7 @@ public final class SnapshotCommand extends BaseCommand {
                     .println("unibus: changes that only the other nodes had may be missing, including revocations."
                             + " To do: start all nodes with empty data directories, import " + file
                             + ", repeat your latest revocations, and rekey the encrypted rooms");
-            return ExitCode.OK.code();
+            return written.messages().conclude(spec.commandLine().getErr(), PARTIAL);
         }
     }
 
@@ -325,7 +361,8 @@ public final class SnapshotCommand extends BaseCommand {
     }
 
     static void print(
-            BaseCommand command, JsonOption json, SnapshotManifest manifest, MessageReport messages, String result) {
+            BaseCommand command, JsonOption json, SnapshotManifest manifest, MessageReport messages, String done) {
+        String result = messages.isPartial() ? "partial: " + done : done;
         json.print(
                 command.out(),
                 fields -> {

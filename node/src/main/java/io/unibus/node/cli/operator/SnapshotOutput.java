@@ -32,15 +32,17 @@ record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption optio
                 option.isLeftOut()
                         ? MessageReport.left(rooms.size(), messages.count(rooms))
                         : MessageReport.of(
-                                "copied",
-                                rooms.size(),
-                                summary.histories().histories(),
-                                new HistoryImport.Counts(summary.histories().messages(), 0, 0)));
+                                        "copied",
+                                        rooms.size(),
+                                        summary.histories().histories(),
+                                        new HistoryImport.Counts(
+                                                summary.histories().messages(), 0, 0, summary.oversized()))
+                                .with(summary.failures()));
     }
 
     private void requireWritten(SnapshotSummary summary) {
         try (SnapshotFile read = SnapshotFile.open(file, coding, progress)) {
-            if (!read.summary().equals(summary)) {
+            if (!read.summary().hasSameContentAs(summary)) {
                 throw new SnapshotException(file + " is not what was written: delete it, and take the snapshot again");
             }
         }
