@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Sends the items of one stream, at most a window ahead of the program's acknowledgements. A source that can wait uses {@link
@@ -66,6 +67,11 @@ final class ItemWindow {
             }
         }
         openSilently();
+    }
+
+    /** Tells the outlet where the stream begins in a history. */
+    void beginsAfter(Supplier<String> cursor) {
+        outlet.beginsAfter(cursor);
     }
 
     /** Opens a stream whose items are limited otherwise. */

@@ -12,6 +12,7 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.message.JobRecordCodec;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * The methods for the messages of a room, without the records of its jobs. No subscription ever blocks the room's thread, which all
@@ -35,6 +36,7 @@ final class MessageOperations {
         BusRoom room = request.roomUntilItEnds(params);
         if (room.info().policy().history().isPresent()) {
             params.text("saved").ifPresent(name -> reserve(request, room, name));
+            tellStart(request, params, () -> startPosition(room, start));
             followHistory(request, room, start);
         } else {
             failWhenOverrun(request, room.id());
@@ -43,6 +45,20 @@ final class MessageOperations {
             request.onEnd(subscription::close);
         }
         request.items().open();
+    }
+
+    /** Tells where a reader resumes if it loses the stream before the first message. A saved position does that by itself. */
+    private static void tellStart(OpenRequest request, JsonMap params, LongSupplier position) {
+        if (params.text("saved").isEmpty()) {
+            request.items()
+                    .beginsAfter(() -> params.text("after").orElseGet(() -> Long.toString(position.getAsLong())));
+        }
+    }
+
+    private static long startPosition(BusRoom room, From start) {
+        try (MessageHistory history = room.history(start)) {
+            return history.startPosition();
+        }
     }
 
     private static void followHistory(OpenRequest request, BusRoom room, From start) {
@@ -92,6 +108,7 @@ final class MessageOperations {
                 .orElse(Long.MAX_VALUE);
         BusRoom room = request.room(params);
         try (MessageHistory history = room.history(start)) {
+            tellStart(request, params, history::startPosition);
             request.items().open();
             for (RoomMessage message : history) {
                 if (!JobRecordCodec.isRecord(message.type())

@@ -3,14 +3,23 @@ package io.unibus.gateway;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Takes what a {@link GatewaySession} says to its program. Called on any thread, possibly with a lock, and for one request in
- * order. No method may block.
+ * order. No method but {@link #beginsAfter} may block.
  */
 public interface Outlet {
     /** Tells that a stream is in effect. */
     void open(Json stream);
+
+    /**
+     * Tells, before {@link #open}, where a stream of stored messages begins.
+     *
+     * @param cursor returns the value of {@code after} that begins at the same place. It may ask a node, and may be called here,
+     *     since the caller is the request's own thread and holds no lock
+     */
+    default void beginsAfter(Supplier<String> cursor) {}
 
     /** Passes the next value of a stream. */
     void item(Json stream, long seq, JsonMap value);

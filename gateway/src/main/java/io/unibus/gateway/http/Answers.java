@@ -83,7 +83,9 @@ final class Answers {
             if (next.isEmpty()) {
                 exchange.write(": keep-alive\n\n".getBytes(UTF_8));
             } else if (next.get() instanceof Notice notice) {
-                write(exchange, "event: " + notice.name() + "\n", notice.data());
+                // The id comes last, for scripts that find the name and the data by their lines.
+                exchange.write(framed(
+                        "event: " + notice.name() + "\ndata: ", notice.data(), "\n" + idLine(notice.id()) + "\n"));
             } else if (next.get() instanceof Value item) {
                 writeItem(exchange, conversation, item);
                 if (!isConfirmed) {
@@ -107,8 +109,12 @@ final class Answers {
         }
         write(
                 exchange,
-                data.text("cursor").map(cursor -> "id: " + cursor + "\n").orElse(""),
+                idLine(data.text("cursor")),
                 data.withOptional("stream", data.get("stream").map(conversation::nameOf)));
+    }
+
+    private static String idLine(Optional<String> cursor) {
+        return cursor.map(id -> "id: " + id + "\n").orElse("");
     }
 
     private static void write(Exchange exchange, String head, JsonMap data) throws IOException {

@@ -18,6 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The session of one HTTP exchange, and what it says, in order. Other exchanges refer to its stream by its {@link #name},
@@ -31,7 +32,7 @@ final class Conversation implements AutoCloseable {
     sealed interface Event {}
 
     /** The stream is in effect, or an incoming one has ended. */
-    record Notice(String name, JsonMap data) implements Event {}
+    record Notice(String name, Optional<String> id, JsonMap data) implements Event {}
 
     record Value(Json stream, long seq, JsonMap value) implements Event {
         boolean isIncoming() {
@@ -128,9 +129,16 @@ final class Conversation implements AutoCloseable {
     }
 
     private final class Inbox implements Outlet {
+        private volatile Optional<String> start = Optional.empty();
+
+        @Override
+        public void beginsAfter(Supplier<String> cursor) {
+            start = Optional.of(cursor.get());
+        }
+
         @Override
         public void open(Json stream) {
-            add(new Notice("open", about(stream)));
+            add(new Notice("open", start, about(stream)));
         }
 
         @Override
@@ -140,12 +148,12 @@ final class Conversation implements AutoCloseable {
 
         @Override
         public void end(Json stream) {
-            add(new Notice("end", about(stream)));
+            add(new Notice("end", Optional.empty(), about(stream)));
         }
 
         @Override
         public void cancelled(Json stream, GatewayException error) {
-            add(new Notice("cancelled", about(stream).with("error", Problems.document(error))));
+            add(new Notice("cancelled", Optional.empty(), about(stream).with("error", Problems.document(error))));
         }
 
         private JsonMap about(Json stream) {

@@ -131,6 +131,24 @@ class HttpGatewayIT {
     }
 
     @Test
+    void readerThatReconnectsBeforeItsFirstMessageMissesNothing() throws IOException {
+        for (String route : List.of("messages", "messages?from=now", "history?from=now")) {
+            String request = "GET /rooms/team/" + route;
+            scene.alice.publish("earlier").join();
+            String start;
+            try (Events first = bob.events(request)) {
+                start = first.lastId;
+            }
+            scene.alice.publish("meanwhile").join();
+
+            try (Events again = bob.events(request, "Last-Event-ID", start)) {
+                assertThat(again.lastId).as(route).isNotEmpty().isEqualTo(start);
+                assertThat(again.item().text("text")).as(route).contains("meanwhile");
+            }
+        }
+    }
+
+    @Test
     void savedPositionMovesOnlyByConfirmation() throws IOException {
         try (Events first = bob.events("GET /rooms/team/messages?saved=bot")) {
             bob.ok("POST /rooms/team/messages", "a=b c+ü");
