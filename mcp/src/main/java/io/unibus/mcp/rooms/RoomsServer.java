@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * An MCP server on a pair of streams, whose tools use rooms. It keeps no state of the protocol: a request that names revision
+ * An MCP server on a pair of streams, whose tools use rooms. A request that names revision
  * 2026-07-28 in its {@code _meta} is answered in that revision, any other as after the handshake of 2025-11-25. It serves once,
  * and is closed by its creator.
  */
@@ -26,9 +26,12 @@ public final class RoomsServer implements AutoCloseable {
 
     private static final String STATELESS_REVISION = "2026-07-28";
 
-    /** The revisions with a handshake, newest first. The older ones differ only by fields that their clients ignore. */
+    /** The only revision that has batches. */
+    private static final String BATCH_REVISION = "2025-03-26";
+
+    /** The revisions with a handshake, newest first. The older ones differ only by batches, and by fields that their clients ignore. */
     private static final List<String> HANDSHAKE_REVISIONS =
-            List.of("2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05");
+            List.of("2025-11-25", "2025-06-18", BATCH_REVISION, "2024-11-05");
 
     private static final String META_PREFIX = "io.modelcontextprotocol/";
     private static final JsonMap CAPABILITIES = Json.object().with("tools", Json.object());
@@ -40,6 +43,7 @@ public final class RoomsServer implements AutoCloseable {
     private final ToolCatalog tools;
     private final RpcOutput output;
     private final RunningCalls calls;
+    private boolean takesBatches;
 
     /**
      * @param connector connects a client with this listener; called again after it has failed
@@ -78,41 +82,65 @@ public final class RoomsServer implements AutoCloseable {
     }
 
     private void handle(LineInput.Line line) {
-        Optional<Json> id = Optional.empty();
         try {
-            JsonMap message = parse(line);
-            id = message.get("id").filter(RoomsServer::isIdentifier);
-            handle(message, id);
-        } catch (RpcException e) {
-            output.error(id, e);
-        } catch (MalformedJsonException e) {
-            if (id.isPresent()) { // a notification gets no answer
-                output.error(id, new RpcException(RpcException.INVALID_PARAMS, e.getMessage()));
+            Json value = parse(line);
+            if (takesBatches && value instanceof Json.Array batch) {
+                handleBatch(batch.values());
+            } else {
+                handleMessage(value, response -> response.ifPresent(output::write));
             }
+        } catch (RpcException e) {
+            output.write(RpcOutput.error(Optional.empty(), e));
         }
     }
 
-    private static JsonMap parse(LineInput.Line line) {
+    private void handleBatch(List<Json> messages) {
+        if (messages.isEmpty() || messages.size() > RpcBatch.MAX_MESSAGES) {
+            throw new RpcException(
+                    RpcException.INVALID_REQUEST, "a batch has 1 to " + RpcBatch.MAX_MESSAGES + " messages");
+        }
+        RpcBatch batch = new RpcBatch(output, messages.size());
+        messages.forEach(message -> handleMessage(message, batch::settle));
+    }
+
+    /** Handles a message, and calls {@code reply} exactly once, with the response if there is one. */
+    private void handleMessage(Json value, Consumer<Optional<JsonMap>> reply) {
+        Optional<Json> id = Optional.empty();
+        try {
+            if (!(value instanceof JsonMap message)) {
+                throw new RpcException(
+                        RpcException.INVALID_REQUEST,
+                        "a message is a JSON object; only the revision " + BATCH_REVISION + " has batches");
+            }
+            id = message.get("id").filter(RoomsServer::isIdentifier);
+            dispatch(message, id, reply);
+        } catch (RpcException e) {
+            reply.accept(Optional.of(RpcOutput.error(id, e)));
+        } catch (MalformedJsonException e) {
+            RpcException error = new RpcException(RpcException.INVALID_PARAMS, e.getMessage());
+            reply.accept(id.map(request -> RpcOutput.error(Optional.of(request), error)));
+        }
+    }
+
+    private static Json parse(LineInput.Line line) {
         if (line.isTooLong()) {
             throw new RpcException(RpcException.INVALID_REQUEST, "a line has at most " + MAX_LINE_BYTES + " bytes");
         }
         try {
-            if (Json.parse(line.bytes()) instanceof JsonMap message) {
-                return message;
-            }
+            return Json.parse(line.bytes());
         } catch (MalformedJsonException e) {
             throw new RpcException(RpcException.PARSE_ERROR, e.getMessage());
         }
-        throw new RpcException(RpcException.INVALID_REQUEST, "a line has one JSON object, and no batch");
     }
 
     private static boolean isIdentifier(Json value) {
         return value instanceof Json.Text || value instanceof Json.Decimal;
     }
 
-    private void handle(JsonMap message, Optional<Json> id) {
+    private void dispatch(JsonMap message, Optional<Json> id, Consumer<Optional<JsonMap>> reply) {
         if (message.get("result").isPresent() || message.get("error").isPresent()) {
-            return; // a response, although this server asks nothing
+            reply.accept(Optional.empty()); // a response, although this server asks nothing
+            return;
         }
         if (!message.get("jsonrpc").equals(Optional.of(Json.of("2.0")))
                 || !message.get("id").equals(id)
@@ -123,20 +151,24 @@ public final class RoomsServer implements AutoCloseable {
         }
         JsonMap params = message.object("params").orElse(Json.object());
         if (id.isPresent()) {
-            answer(id.get(), method.value(), params);
-        } else if (method.value().equals("notifications/cancelled")) {
+            answer(id.get(), method.value(), params, reply);
+            return;
+        }
+        if (method.value().equals("notifications/cancelled")) {
             params.get("requestId").ifPresent(calls::cancel);
         }
+        reply.accept(Optional.empty());
     }
 
-    private void answer(Json id, String method, JsonMap params) {
+    private void answer(Json id, String method, JsonMap params, Consumer<Optional<JsonMap>> reply) {
         JsonMap meta = params.object("_meta").orElse(Json.object());
         boolean isStateless = isStateless(meta);
-        Consumer<JsonMap> answer = result -> output.result(id, isStateless ? stamped(result) : result);
+        Consumer<Optional<JsonMap>> answer = outcome ->
+                reply.accept(outcome.map(result -> RpcOutput.result(id, isStateless ? stamped(result) : result)));
         if (method.equals("tools/call")) {
             calls.begin(id, meta.get("progressToken").filter(RoomsServer::isIdentifier), work(params), answer);
         } else {
-            answer.accept(isStateless ? statelessResult(method) : handshakeResult(method, params));
+            answer.accept(Optional.of(isStateless ? statelessResult(method) : handshakeResult(method, params)));
         }
     }
 
@@ -180,6 +212,7 @@ public final class RoomsServer implements AutoCloseable {
         return switch (method) {
             case "initialize" -> {
                 String wanted = params.requiredText("protocolVersion");
+                takesBatches = wanted.equals(BATCH_REVISION);
                 yield introduction()
                         .with(
                                 "protocolVersion",

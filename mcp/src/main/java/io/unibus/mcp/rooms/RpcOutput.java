@@ -18,20 +18,20 @@ final class RpcOutput {
         this.output = output;
     }
 
-    void result(Json id, JsonMap result) {
-        write(MESSAGE.with("id", id).with("result", result));
+    static JsonMap result(Json id, JsonMap result) {
+        return MESSAGE.with("id", id).with("result", result);
     }
 
-    /** Writes an error. Where the id is unknown, MCP leaves it out. */
-    void error(Optional<Json> id, RpcException error) {
-        write(id.map(known -> MESSAGE.with("id", known)).orElse(MESSAGE).with("error", error.toJson()));
+    /** Returns an error response. Where the id is unknown, MCP leaves it out. */
+    static JsonMap error(Optional<Json> id, RpcException error) {
+        return id.map(known -> MESSAGE.with("id", known)).orElse(MESSAGE).with("error", error.toJson());
     }
 
     void notification(String method, JsonMap params) {
         write(MESSAGE.with("method", method).with("params", params));
     }
 
-    private synchronized void write(JsonMap message) {
+    synchronized void write(Json message) {
         byte[] json = message.toBytes();
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';

@@ -59,15 +59,15 @@ final class RunningCalls implements AutoCloseable {
     /**
      * Begins a call. Only one thread may call this.
      *
-     * @param answer writes its result
+     * @param answer takes its result, which is empty if the call is cancelled
      */
-    void begin(Json id, Optional<Json> progressToken, Work work, Consumer<JsonMap> answer) {
+    void begin(Json id, Optional<Json> progressToken, Work work, Consumer<Optional<JsonMap>> answer) {
         if (calls.containsKey(id)) {
             throw new RpcException(RpcException.INVALID_REQUEST, "a request with this id is still running");
         }
         if (calls.size() >= MAX_CALLS) {
-            answer.accept(ToolResult.failure(new ToolException(
-                    "too-many-calls", MAX_CALLS + " tools are running, so nothing was done. Wait for one of them.")));
+            answer.accept(Optional.of(ToolResult.failure(new ToolException(
+                    "too-many-calls", MAX_CALLS + " tools are running, so nothing was done. Wait for one of them."))));
             return;
         }
         Call call = new Call(id, progressToken, work, answer);
@@ -77,7 +77,10 @@ final class RunningCalls implements AutoCloseable {
 
     /** Ends a call without an answer, unless it is over. */
     void cancel(Json id) {
-        Optional.ofNullable(calls.remove(id)).ifPresent(call -> call.task.cancel(true));
+        Optional.ofNullable(calls.remove(id)).ifPresent(call -> {
+            call.task.cancel(true);
+            call.answer.accept(Optional.empty());
+        });
     }
 
     @Override
@@ -101,12 +104,12 @@ final class RunningCalls implements AutoCloseable {
     private final class Call {
         private final Json id;
         private final Optional<Json> progressToken;
-        private final Consumer<JsonMap> answer;
+        private final Consumer<Optional<JsonMap>> answer;
         private final ToolClock clock = new ToolClock(nanoTime);
         private final FutureTask<Boolean> task;
         private long reportedSeconds;
 
-        Call(Json id, Optional<Json> progressToken, Work work, Consumer<JsonMap> answer) {
+        Call(Json id, Optional<Json> progressToken, Work work, Consumer<Optional<JsonMap>> answer) {
             this.id = id;
             this.progressToken = progressToken;
             this.answer = answer;
@@ -118,7 +121,7 @@ final class RunningCalls implements AutoCloseable {
             synchronized (output) {
                 boolean isRunning = calls.remove(id, this);
                 if (isRunning) {
-                    answer.accept(result);
+                    answer.accept(Optional.of(result));
                 }
                 return isRunning;
             }

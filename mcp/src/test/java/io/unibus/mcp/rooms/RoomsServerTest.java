@@ -22,6 +22,10 @@ final class RoomsServerTest {
     private static final String PING = "{'jsonrpc':'2.0','id':'last','method':'ping'}";
 
     private static List<JsonMap> serve(byte[] input) throws IOException {
+        return outputFor(input).stream().map(JsonMap.class::cast).toList();
+    }
+
+    private static List<Json> outputFor(byte[] input) throws IOException {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         try (RoomsServer server = new RoomsServer(
                 listener -> {
@@ -33,10 +37,7 @@ final class RoomsServerTest {
                 line -> {})) {
             server.serve(new ByteArrayInputStream(input));
         }
-        return output.toString(UTF_8)
-                .lines()
-                .map(line -> (JsonMap) Json.parse(line))
-                .toList();
+        return output.toString(UTF_8).lines().map(Json::parse).toList();
     }
 
     private static List<JsonMap> serve(String... lines) throws IOException {
@@ -64,6 +65,25 @@ final class RoomsServerTest {
         assertThat(answer("result", "initialize", "'protocolVersion':'2099-01-01'")
                         .text("protocolVersion"))
                 .contains("2025-11-25");
+    }
+
+    @Test
+    void revisionWithBatchesGetsOneArrayForEachBatchWithRequests() throws IOException {
+        String notification = "{'jsonrpc':'2.0','method':'notifications/initialized'}";
+        String input = String.join(
+                "\n",
+                request("initialize", "'protocolVersion':'2025-03-26'"),
+                "[]",
+                "[" + notification + "]",
+                "[" + String.join(",", request("tools/call", "'name':'rooms'"), notification, "7", PING) + "]");
+
+        List<Json> output = outputFor(input.replace('\'', '"').getBytes(UTF_8));
+
+        assertThat(output).hasSize(3);
+        assertThat(output.get(1)).asString().contains("-32600");
+        assertThat(((Json.Array) output.get(2)).values())
+                .map(response -> ((JsonMap) response).get("id").orElse(Json.NULL))
+                .containsExactlyInAnyOrder(Json.of(1), Json.NULL, Json.of("last"));
     }
 
     @Test

@@ -46,7 +46,7 @@ final class RunningCallsTest {
             }
             return Json.object();
         };
-        calls.begin(id, Optional.of(Json.of("token")), work, answers::add);
+        calls.begin(id, Optional.of(Json.of("token")), work, result -> result.ifPresent(answers::add));
         begun.await();
     }
 
@@ -92,7 +92,7 @@ final class RunningCallsTest {
         }
 
         assertThatThrownBy(() -> beginWait(ID)).isInstanceOf(RpcException.class);
-        calls.begin(Json.of(0), Optional.empty(), clock -> Json.object(), answers::add);
+        calls.begin(Json.of(0), Optional.empty(), clock -> Json.object(), result -> result.ifPresent(answers::add));
 
         assertThat(answers).singleElement().asString().contains("too-many-calls");
         IntStream.rangeClosed(1, RunningCalls.MAX_CALLS).forEach(id -> calls.cancel(Json.of(id)));
