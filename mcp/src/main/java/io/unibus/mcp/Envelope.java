@@ -45,6 +45,14 @@ public record Envelope(Kind kind, Json id, String method, Json requestId) {
         }
     }
 
+    /** Returns the parser's current value if it can be an id, and otherwise {@link Json#NULL}. */
+    static Json readId(JsonParser parser) throws IOException {
+        if (parser.currentToken().isNumeric()) {
+            return new Json.Decimal(parser.getText());
+        }
+        return parser.hasToken(JsonToken.VALUE_STRING) ? Json.of(parser.getText()) : Json.NULL;
+    }
+
     public boolean isMessage() {
         return kind != Kind.NO_JSON && kind != Kind.NO_JSON_RPC;
     }
@@ -78,7 +86,7 @@ public record Envelope(Kind kind, Json id, String method, Json requestId) {
                 boolean isText = parser.nextToken() == JsonToken.VALUE_STRING;
                 switch (name) {
                     case "jsonrpc" -> hasVersion = isText && parser.getText().equals("2.0");
-                    case "id" -> id = id(parser);
+                    case "id" -> id = readId(parser);
                     case "method" -> method = isText ? parser.getText() : "";
                     case "params" -> readParams(parser);
                     case "result" -> outcome = Kind.RESULT;
@@ -93,17 +101,10 @@ public record Envelope(Kind kind, Json id, String method, Json requestId) {
             if (parser.hasToken(JsonToken.START_OBJECT)) {
                 for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                     parser.nextToken();
-                    requestId = name.equals("requestId") ? id(parser) : requestId;
+                    requestId = name.equals("requestId") ? readId(parser) : requestId;
                     parser.skipChildren();
                 }
             }
-        }
-
-        private static Json id(JsonParser parser) throws IOException {
-            if (parser.currentToken().isNumeric()) {
-                return new Json.Decimal(parser.getText());
-            }
-            return parser.hasToken(JsonToken.VALUE_STRING) ? Json.of(parser.getText()) : Json.NULL;
         }
 
         Kind kind() {

@@ -7,6 +7,7 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.protocol.Endpoint;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -15,6 +16,11 @@ import java.util.stream.Collectors;
  * named, or else to those that offered the name when this identity first used it. Thread-safe.
  */
 public final class RemoteServer {
+    /** A worker may reconnect this much later than this client, since the pauses between its attempts last up to 3 s. */
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(4);
+
+    private static final Duration POLL = Duration.ofMillis(250);
+
     private final BusRoom room;
     private final McpService service;
     private final boolean isNamedByUser;
@@ -57,6 +63,28 @@ public final class RemoteServer {
         }
         memory.write(offering);
         return offering;
+    }
+
+    /**
+     * Returns whether no trusted member offers a service any more, which takes a few seconds to confirm. A worker that is only
+     * silent stays {@linkplain BusRoom#present present} for at least 30 s.
+     */
+    public boolean isWithdrawn(String serviceName) throws InterruptedException {
+        long start = System.nanoTime();
+        try {
+            while (room.present().stream()
+                    .filter(instance -> workers.contains(instance.endpoint()))
+                    .flatMap(instance -> instance.services().stream())
+                    .noneMatch(offered -> offered.name().equals(serviceName))) {
+                if (System.nanoTime() - start > RECONNECT_TIME.toNanos()) {
+                    return true;
+                }
+                Thread.sleep(POLL.toMillis());
+            }
+            return false;
+        } catch (UnreachableException e) {
+            return false;
+        }
     }
 
     /** Returns the failure of a call with what a user can do about it. May take a second. */

@@ -5,6 +5,9 @@ import io.unibus.client.call.IncomingCall;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.mcp.ExposedServer;
 import io.unibus.mcp.McpService;
+import io.unibus.mcp.RefusedMessageException;
+import io.unibus.mcp.RootsPolicy;
+import io.unibus.mcp.ScreenedMessage;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
 import java.io.BufferedInputStream;
@@ -21,6 +24,7 @@ import java.net.http.HttpResponse.BodySubscribers;
 import java.net.http.HttpResponse.ResponseInfo;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,11 +43,12 @@ public final class HttpExposure implements ExposedServer {
     private static final int MOST_CALLS = 1_024;
     private static final int MOST_SESSIONS = 4_096;
     private static final int MAX_SESSION_LENGTH = 2_048;
-    /** A longer body is passed on as it arrives, so that callers cannot fill the heap. */
+    /** A longer body is passed on in pieces, so that callers cannot fill the heap. */
     private static final int WHOLE_BODY_BYTES = 64 << 10;
 
     private final URI url;
     private final int clients;
+    private final RootsPolicy roots;
     private final Consumer<String> log;
     private final Semaphore streams;
     private final WorkerTag tag = WorkerTag.random();
@@ -61,10 +66,11 @@ public final class HttpExposure implements ExposedServer {
      * @param clients the number of streams of notifications at once; four times as many requests have a place beside them
      * @param log takes a line for the operator
      */
-    public HttpExposure(URI url, int clients, Consumer<String> log) {
+    public HttpExposure(URI url, int clients, RootsPolicy roots, Consumer<String> log) {
         this.url = url;
         this.clients = Math.min(clients, MOST_CALLS / CALLS_PER_CLIENT);
         this.streams = new Semaphore(this.clients);
+        this.roots = roots;
         this.log = log;
     }
 
@@ -85,16 +91,39 @@ public final class HttpExposure implements ExposedServer {
                 call.cancel();
             } else {
                 InputStream body = new BufferedInputStream(call.input());
-                admit(call, RequestHead.read(body), body);
+                screen(call, RequestHead.read(body), body);
             }
         } finally {
             running.remove(call);
         }
     }
 
+    private void screen(IncomingCall call, RequestHead head, InputStream body)
+            throws IOException, InterruptedException {
+        RelayedHeaders headers = forServer(head.headers(), call.caller().endpoint());
+        if (roots == RootsPolicy.PASS || head.length() == 0) {
+            admit(call, new RequestHead(head.method(), headers, head.length()), body);
+            return;
+        }
+        RelayedHeaders none = new RelayedHeaders(Map.of());
+        try (ScreenedMessage message = ScreenedMessage.read(body)) {
+            if (message.length() == 0) {
+                call.send(ResponseHead.TYPE, new ResponseHead(202, none).toBytes());
+            } else {
+                // With another media type or charset, the server could read these bytes as another message.
+                admit(
+                        call,
+                        new RequestHead(head.method(), headers.withJsonType(), message.length()),
+                        message.content());
+            }
+        } catch (RefusedMessageException e) {
+            call.send(ResponseHead.TYPE, new ResponseHead(400, none.withJsonType()).toBytes());
+            call.send(MessageType.BYTES, e.response().toBytes());
+        }
+    }
+
     private void admit(IncomingCall call, RequestHead head, InputStream body) throws IOException, InterruptedException {
-        HttpRequest request =
-                request(head, forServer(head.headers(), call.caller().endpoint()), body);
+        HttpRequest request = request(head, body);
         if (head.listens() && !streams.tryAcquire()) {
             throw new CallException(
                     RelayErrors.TOO_MANY_STREAMS,
@@ -118,10 +147,10 @@ public final class HttpExposure implements ExposedServer {
                 .orElse(headers);
     }
 
-    private HttpRequest request(RequestHead head, RelayedHeaders headers, InputStream body) throws IOException {
+    private HttpRequest request(RequestHead head, InputStream body) throws IOException {
         HttpRequest.Builder request = HttpRequest.newBuilder(url).method(head.method(), publisher(body, head.length()));
         try {
-            headers.values().forEach(request::header);
+            head.headers().values().forEach(request::header);
         } catch (IllegalArgumentException e) {
             throw new CallException(RelayErrors.BAD_REQUEST, "a header has a character that HTTP does not allow");
         }

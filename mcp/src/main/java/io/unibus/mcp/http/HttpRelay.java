@@ -25,6 +25,14 @@ public final class HttpRelay implements LoopbackServer.Handler {
     public static final LoopbackServer.Limits LIMITS =
             new LoopbackServer.Limits(RequestHead.MAX_BODY_BYTES, 1_024, Duration.ofSeconds(60));
 
+    /** The time for which a stream of notifications waits for its worker. Clients give up such a stream after a few failures. */
+    private static final Duration LISTENER_PATIENCE = Duration.ofSeconds(30);
+
+    /** A search for a worker that took longer had no node, and says nothing about the worker. */
+    private static final Duration LONGEST_SEARCH = Duration.ofSeconds(10);
+
+    private static final Duration PAUSE = Duration.ofMillis(250);
+
     private final RemoteServer server;
     private final McpService service;
     private final BodyBudget bodies = new BodyBudget();
@@ -35,26 +43,51 @@ public final class HttpRelay implements LoopbackServer.Handler {
     }
 
     @Override
-    public void handle(Exchange exchange) throws IOException {
+    public void handle(Exchange exchange) throws IOException, InterruptedException {
         checkTarget(exchange);
         try (BodyBudget.Share share = bodies.shareOf(exchange)) {
             forward(exchange, share.read());
         }
     }
 
-    private void forward(Exchange exchange, byte[] body) throws IOException {
+    private void forward(Exchange exchange, byte[] body) throws IOException, InterruptedException {
         RequestHead head = new RequestHead(exchange.method(), new RelayedHeaders(exchange.headers()), body.length);
+        // Only a GET is repeated, since a node could falsely report that a request has reached no worker.
+        boolean mayRepeat =
+                head.method().equals("GET") && head.headers().session().isPresent();
+        long start = System.nanoTime();
+        Optional<CallException> failure = attempt(exchange, head, body);
+        while (mayRepeat
+                && failure.filter(HttpRelay::foundNoWorker).isPresent()
+                && !exchange.isGone()
+                && System.nanoTime() - start < LISTENER_PATIENCE.toNanos()) {
+            Thread.sleep(PAUSE.toMillis());
+            failure = attempt(exchange, head, body);
+        }
+        if (failure.isPresent()) {
+            int status = RelayErrors.statusOf(failure.get());
+            if (status == 503) {
+                exchange.setHeader("Retry-After", "1");
+            }
+            Json id = RelayErrors.idOf(body).orElse(Json.NULL);
+            exchange.respond(
+                    status,
+                    "application/json",
+                    RelayErrors.response(id, failure.get()).toBytes());
+        }
+    }
+
+    /** Makes one call, and returns its failure if the client has got no response. */
+    private Optional<CallException> attempt(Exchange exchange, RequestHead head, byte[] body)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
         try (OutgoingCall call =
                 server.room().stream(requestFor(head).bytes(MessageType.BYTES, head.followedBy(body)))) {
             exchange.onGone(call::cancel);
             relay(call, exchange, body);
+            return Optional.empty();
         } catch (ClientException e) {
-            CallException failure = explain(e, head);
-            Json id = RelayErrors.idOf(body).orElse(Json.NULL);
-            exchange.respond(
-                    RelayErrors.statusOf(failure),
-                    "application/json",
-                    RelayErrors.response(id, failure).toBytes());
+            return Optional.of(explain(e, head, Duration.ofNanos(System.nanoTime() - start)));
         }
     }
 
@@ -98,12 +131,22 @@ public final class HttpRelay implements LoopbackServer.Handler {
         }
     }
 
-    private CallException explain(ClientException failure, RequestHead head) {
+    private CallException explain(ClientException failure, RequestHead head, Duration taken)
+            throws InterruptedException {
         if (!(failure instanceof CallException ofCall)) {
             return new CallException(CallException.NO_WORKER, String.valueOf(failure.getMessage()));
         }
-        boolean hasLeft =
-                ofCall.code().equals(CallException.NO_WORKER) || ofCall.code().equals(CallException.UNKNOWN_SERVICE);
-        return hasLeft && head.headers().session().isPresent() ? RelayErrors.unknownSession() : server.explain(ofCall);
+        Optional<WorkerTag> worker = head.headers().session().flatMap(WorkerTag::in);
+        if (worker.isEmpty() || !foundNoWorker(ofCall)) {
+            return server.explain(ofCall);
+        }
+        return taken.compareTo(LONGEST_SEARCH) < 0
+                        && server.isWithdrawn(worker.get().serviceOf(service))
+                ? RelayErrors.unknownSession()
+                : RelayErrors.workerAway();
+    }
+
+    private static boolean foundNoWorker(CallException failure) {
+        return failure.code().equals(CallException.NO_WORKER) || failure.code().equals(CallException.UNKNOWN_SERVICE);
     }
 }

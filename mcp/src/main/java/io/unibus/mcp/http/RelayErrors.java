@@ -3,6 +3,7 @@ package io.unibus.mcp.http;
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.mcp.BridgeErrors;
 import io.unibus.mcp.Envelope;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -16,15 +17,19 @@ final class RelayErrors {
     static final String SERVER_DOWN = "server-down";
     static final String REDIRECTED = "redirected";
 
-    /** The first number that JSON-RPC leaves to implementations. */
-    private static final long SERVER_ERROR = -32000;
-
     private RelayErrors() {}
 
     /** Returns the failure whose status makes a client begin a new session. */
     static CallException unknownSession() {
         return new CallException(
                 UNKNOWN_SESSION, "the session has ended, or is another member's: initialize a new one");
+    }
+
+    /** Returns the failure after which a client keeps its session. */
+    static CallException workerAway() {
+        return new CallException(
+                CallException.NO_WORKER,
+                "`unibus mcp expose` cannot be reached at the moment: send the request again, in the same session");
     }
 
     static int statusOf(CallException failure) {
@@ -46,10 +51,6 @@ final class RelayErrors {
     }
 
     static JsonMap response(Json id, CallException failure) {
-        JsonMap error = Json.object()
-                .with("code", SERVER_ERROR)
-                .with("message", "unibus: " + failure.getMessage())
-                .with("data", Json.object().with("code", failure.code()));
-        return Json.object().with("jsonrpc", "2.0").with("id", id).with("error", error);
+        return BridgeErrors.response(id, failure.code(), String.valueOf(failure.getMessage()));
     }
 }

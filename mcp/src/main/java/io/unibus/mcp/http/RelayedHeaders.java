@@ -51,8 +51,16 @@ record RelayedHeaders(Map<String, String> values) {
     }
 
     RelayedHeaders withSession(String id) {
+        return with(SESSION, id);
+    }
+
+    RelayedHeaders withJsonType() {
+        return with("content-type", "application/json");
+    }
+
+    private RelayedHeaders with(String name, String value) {
         Map<String, String> changed = new HashMap<>(values);
-        changed.put(SESSION, id);
+        changed.put(name, value);
         return new RelayedHeaders(changed);
     }
 

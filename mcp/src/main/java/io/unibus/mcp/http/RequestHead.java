@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.MalformedJsonException;
+import io.unibus.mcp.ScreenedMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +18,7 @@ import java.util.List;
  */
 record RequestHead(String method, RelayedHeaders headers, long length) {
     static final List<String> METHODS = List.of("GET", "POST", "DELETE");
-    static final int MAX_BODY_BYTES = 16 << 20;
+    static final int MAX_BODY_BYTES = ScreenedMessage.MAX_BYTES;
 
     private static final int MAX_LINE_BYTES = 64 << 10;
 

@@ -32,7 +32,7 @@ final class ClientSession implements AutoCloseable {
         void lost(List<Json> openRequests, CallException reason);
     }
 
-    private record RepeatedRequest(Json id, CompletableFuture<Envelope> response) {}
+    private record RepeatedRequest(Json id, CompletableFuture<RpcLine> response) {}
 
     private final OutgoingCall call;
     private final Receiver receiver;
@@ -107,23 +107,19 @@ final class ClientSession implements AutoCloseable {
     }
 
     /**
-     * Sends a request that the client has already had a response to, and waits for the new one, which the client does not see.
+     * Sends a request that the client has already had a response to, and returns the new one, which the client does not see.
      *
-     * @throws CallException when there is none, or it is an error
+     * @throws CallException when there is none
      */
-    void repeat(RpcLine request) throws InterruptedException {
-        CompletableFuture<Envelope> response = new CompletableFuture<>();
+    RpcLine repeat(RpcLine request) throws InterruptedException {
+        CompletableFuture<RpcLine> response = new CompletableFuture<>();
         synchronized (this) {
             loss.ifPresent(response::completeExceptionally);
             repeated = Optional.of(new RepeatedRequest(request.envelope().id(), response));
         }
         write(request.bytes());
         try {
-            if (response.get(HANDSHAKE_LIMIT.toMillis(), TimeUnit.MILLISECONDS).kind() != Envelope.Kind.RESULT) {
-                throw new CallException(
-                        CallException.FAILED,
-                        "the new MCP server refuses the handshake of the last: restart the client");
-            }
+            return response.get(HANDSHAKE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw reason();
         } catch (TimeoutException e) {
@@ -163,7 +159,7 @@ final class ClientSession implements AutoCloseable {
             LineStream lines = new LineStream(call.input());
             while (lines.nextLine()) {
                 RpcLine line = RpcLine.read(lines);
-                if (!line.envelope().isResponse() || settle(line.envelope())) {
+                if (!line.envelope().isResponse() || settle(line)) {
                     receiver.receive(this, line);
                 }
             }
@@ -175,13 +171,14 @@ final class ClientSession implements AutoCloseable {
     }
 
     /** Closes the request of a response, and returns whether the response is for the client. */
-    private synchronized boolean settle(Envelope response) {
-        if (repeated.isPresent() && repeated.get().id().equals(response.id())) {
+    private synchronized boolean settle(RpcLine response) {
+        Json id = response.envelope().id();
+        if (repeated.isPresent() && repeated.get().id().equals(id)) {
             repeated.get().response().complete(response);
             repeated = Optional.empty();
             return false;
         }
-        openRequests.remove(response.id());
+        openRequests.remove(id);
         return true;
     }
 

@@ -2,7 +2,11 @@ package io.unibus.mcp.stdio;
 
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.MalformedJsonException;
+import io.unibus.mcp.BridgeErrors;
 import io.unibus.mcp.Envelope;
+import io.unibus.mcp.ScreenedMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -11,11 +15,7 @@ import java.nio.charset.StandardCharsets;
 
 /** A line as it was written, with its envelope. Of one that is too large, only the envelope is kept. Immutable. */
 final class RpcLine {
-    static final int MOST_BYTES = 16 << 20;
-
-    private static final int PARSE_ERROR = -32700;
-    private static final int INVALID_REQUEST = -32600;
-    private static final int SERVER_ERROR = -32000;
+    static final int MOST_BYTES = ScreenedMessage.MAX_BYTES;
 
     private final Envelope envelope;
     private final byte[] bytes;
@@ -34,6 +34,19 @@ final class RpcLine {
 
     Envelope envelope() {
         return envelope;
+    }
+
+    /** Returns the value under these nested names, or {@link Json#NULL}. Parses the whole line. */
+    Json valueAt(String... names) {
+        try {
+            Json value = Json.parse(bytes);
+            for (String name : names) {
+                value = value instanceof JsonMap object ? object.get(name).orElse(Json.NULL) : Json.NULL;
+            }
+            return value;
+        } catch (MalformedJsonException e) {
+            return Json.NULL;
+        }
     }
 
     boolean isTooLarge() {
@@ -60,22 +73,17 @@ final class RpcLine {
                 ? Json.NULL
                 : envelope.id(); // else it may be the id of the server's request
         return envelope.kind() == Envelope.Kind.NO_JSON
-                ? error(id, PARSE_ERROR, "parse-error", "the line is not JSON")
-                : error(id, INVALID_REQUEST, "invalid-request", "the line is not one message of JSON-RPC 2.0");
+                ? error(id, BridgeErrors.PARSE_ERROR, "the line is not JSON")
+                : error(id, BridgeErrors.INVALID_REQUEST, "the line is not one message of JSON-RPC 2.0");
     }
 
     /** Returns the line of a response that the bridge gives in the place of the other side. */
     static byte[] error(Json id, String code, String message) {
-        return error(id, SERVER_ERROR, code, message);
+        return lineOf(BridgeErrors.response(id, code, message));
     }
 
-    private static byte[] error(Json id, int number, String code, String message) {
-        Json error = Json.object()
-                .with("code", number)
-                .with("message", "unibus: " + message)
-                .with("data", Json.object().with("code", code));
-        Json response = Json.object().with("jsonrpc", "2.0").with("id", id).with("error", error);
-        return (response + "\n").getBytes(StandardCharsets.UTF_8);
+    static byte[] lineOf(JsonMap message) {
+        return (message + "\n").getBytes(StandardCharsets.UTF_8);
     }
 
     /** Keeps what the parser reads, up to the limit. */

@@ -1,7 +1,11 @@
 package io.unibus.mcp.stdio;
 
+import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.mcp.Envelope;
+import io.unibus.mcp.RefusedMessageException;
+import io.unibus.mcp.RootsPolicy;
+import io.unibus.mcp.ScreenedMessage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Copies lines between one call and one process. It never holds a large message whole, so many clients fit into a small heap. */
+/** Copies lines between one call and one process. No large message waits in memory, so many clients fit into a small heap. */
 final class ServerSession {
     /** The time that a server has to exit after the end of its input. */
     static final Duration EXIT_TIME = Duration.ofSeconds(10);
@@ -30,13 +34,17 @@ final class ServerSession {
 
     private final IncomingCall call;
     private final Process server;
+    private final RootsPolicy roots;
     private final Consumer<String> log;
     private final LineStream fromClient;
     private final LineStream fromServer;
+    /** Held while a line is written to the client. */
+    private final Object toClient = new Object();
 
-    ServerSession(IncomingCall call, Process server, Consumer<String> log) {
+    ServerSession(IncomingCall call, Process server, RootsPolicy roots, Consumer<String> log) {
         this.call = call;
         this.server = server;
+        this.roots = roots;
         this.log = log;
         this.fromClient = new LineStream(call.input());
         this.fromServer = new LineStream(server.getInputStream());
@@ -73,10 +81,29 @@ final class ServerSession {
     private void copyToServer() {
         try (OutputStream input = server.getOutputStream()) {
             while (fromClient.nextLine()) {
-                copyLine(fromClient, input);
+                if (roots == RootsPolicy.PASS) {
+                    copyLine(fromClient, input);
+                } else {
+                    copyScreenedLine(input);
+                }
             }
-        } catch (IOException e) {
-            // The call has ended, or the server reads no more. relay sees both.
+        } catch (IOException | IllegalStateException e) {
+            // The server's input is closed now, which relay sees.
+            if (!(e.getCause() instanceof CallException) && server.isAlive()) {
+                log.accept("cannot pass a message to the server: " + e);
+            }
+        }
+    }
+
+    private void copyScreenedLine(OutputStream input) throws IOException {
+        try (ScreenedMessage message = ScreenedMessage.read(fromClient)) {
+            if (message.length() > 0) {
+                copyLine(message.content(), input);
+            }
+        } catch (RefusedMessageException e) {
+            synchronized (toClient) {
+                copyLine(new ByteArrayInputStream(e.response().toBytes()), call.output());
+            }
         }
     }
 
@@ -86,8 +113,10 @@ final class ServerSession {
             while (fromServer.nextLine()) {
                 byte[] head = fromServer.readNBytes(CHECKED_BYTES);
                 if (beginsMessage(head)) {
-                    call.output().write(head);
-                    copyLine(fromServer, call.output());
+                    synchronized (toClient) {
+                        call.output().write(head);
+                        copyLine(fromServer, call.output());
+                    }
                 } else {
                     int length = Math.min(head.length, LOGGED_BYTES);
                     log.accept("no JSON-RPC, not relayed: " + new String(head, 0, length, StandardCharsets.UTF_8));
@@ -104,7 +133,7 @@ final class ServerSession {
                 : new String(head, StandardCharsets.ISO_8859_1).stripLeading().startsWith("{");
     }
 
-    private static void copyLine(LineStream line, OutputStream target) throws IOException {
+    private static void copyLine(InputStream line, OutputStream target) throws IOException {
         line.transferTo(target);
         target.write('\n');
         target.flush();

@@ -29,6 +29,9 @@ final class SessionOpener implements AutoCloseable {
             CallException.CANCELLED,
             CallException.PEER_LOST);
 
+    /** A session, and what its client has to learn about the server. */
+    record Opened(ClientSession session, SessionSetup.Changes changes) {}
+
     private final Supplier<RemoteServer> servers;
     private final Duration patience;
     private final ClientSession.Receiver receiver;
@@ -49,18 +52,18 @@ final class SessionOpener implements AutoCloseable {
     }
 
     /**
-     * Returns a session whose server has had the handshake.
+     * Returns a session whose server has had the client's setup.
      *
      * @throws CallException with a message for the client's user
      */
-    ClientSession open(Handshake handshake) throws InterruptedException {
+    Opened open(SessionSetup setup) throws InterruptedException {
         long start = System.nanoTime();
         if (lastFailure.isPresent() && start - failedAt < FAILURE_HOLDS.toNanos()) {
             throw lastFailure.get();
         }
         while (true) {
             try {
-                return attempt(handshake, start);
+                return attempt(setup, start);
             } catch (RuntimeException e) {
                 CallException failure = asCallException(e);
                 if (!PASSING.contains(failure.code())
@@ -74,7 +77,7 @@ final class SessionOpener implements AutoCloseable {
         }
     }
 
-    private ClientSession attempt(Handshake handshake, long start) throws InterruptedException {
+    private Opened attempt(SessionSetup setup, long start) throws InterruptedException {
         RemoteServer server = servers.get();
         ClientSession session = new ClientSession(server.room().call(server.request()), receiver);
         latest = Optional.of(session);
@@ -84,8 +87,7 @@ final class SessionOpener implements AutoCloseable {
             }
             Duration left = patience.minusNanos(System.nanoTime() - start);
             session.start(left.compareTo(SHORTEST_ATTEMPT) > 0 ? left : SHORTEST_ATTEMPT);
-            handshake.repeatIn(session);
-            return session;
+            return new Opened(session, setup.repeatIn(session));
         } catch (CallException e) {
             session.close();
             latest = Optional.empty();

@@ -2,6 +2,7 @@ package io.unibus.mcp.stdio;
 
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
 import io.unibus.mcp.Envelope;
 import io.unibus.mcp.RemoteServer;
 import java.io.IOException;
@@ -18,19 +19,23 @@ import java.util.function.Supplier;
 
 /**
  * Stands in for a remote MCP server on a client's pipes. Messages pass unchanged. Each request gets the server's response or an
- * error of the bridge; after a server's loss the next request finds another, and only the handshake is sent twice. Any thread may
- * close it.
+ * error of the bridge; after a server's loss the next request finds another, and only the {@link SessionSetup} is sent twice.
+ * The client learns of the new server by notifications, or else by one error. Any thread may close it.
  */
 public final class StdioBridge implements AutoCloseable {
     private final OutputStream toClient;
     private final Consumer<String> log;
     private final SessionOpener opener;
-    private final Handshake handshake = new Handshake();
+    private final SessionSetup setup = new SessionSetup();
     /** The sessions whose servers' requests the client has not answered. Each server counts its ids anew. */
     private final Map<Json, ClientSession> askers = new ConcurrentHashMap<>();
 
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
     private volatile boolean isInputOpen = true;
+    /** True if a request has failed for want of a server since a server last responded. */
+    private volatile boolean hasReportedLoss;
+    /** True if the server was replaced in a way that only an error can tell. Used by the thread that reads the client. */
+    private boolean owesError;
 
     /**
      * @param servers connects to the room if necessary; called again after it has failed
@@ -78,25 +83,57 @@ public final class StdioBridge implements AutoCloseable {
         } else if (line.isTooLarge()) {
             refuseTooLarge(line, this::write);
         } else {
-            handshake.fromClient(line);
-            boolean isSent = opener.latest().map(session -> session.send(line)).orElse(false);
+            setup.fromClient(line);
+            owesError &= !envelope.isInitialize();
+            boolean isSent = opener.latest().map(session -> send(line, session)).orElse(false);
             if (!isSent && envelope.isRequest()) { // a notification is about a server that is gone
                 sendToNewServer(line);
             }
         }
     }
 
+    /** Sends a message, or answers it with the error that is owed. Returns false if the session has ended. */
+    private boolean send(RpcLine line, ClientSession session) {
+        Envelope envelope = line.envelope();
+        // A client gives up a server whose ping fails, and a list is what it needs now.
+        if (!owesError
+                || !envelope.isRequest()
+                || envelope.method().equals("ping")
+                || envelope.method().endsWith("/list")) {
+            return session.send(line);
+        }
+        owesError = false;
+        fail(
+                envelope.id(),
+                "server-replaced",
+                "the MCP server was restarted, so its tools, state and subscriptions may have changed."
+                        + " This request was not sent: send it again");
+        return true;
+    }
+
     private void sendToNewServer(RpcLine request) throws InterruptedException {
         try {
-            ClientSession session = opener.open(handshake);
-            if (!session.send(request)) {
-                throw session.reason();
+            SessionOpener.Opened opened = opener.open(setup);
+            tell(opened.changes().notifications());
+            owesError |= !opened.changes().isComplete() && !hasReportedLoss;
+            if (!send(request, opened.session())) {
+                throw opened.session().reason();
             }
         } catch (CallException e) {
             String message = String.valueOf(e.getMessage());
             log.accept(message);
-            write(RpcLine.error(request.envelope().id(), e.code(), message));
+            fail(request.envelope().id(), e.code(), message);
         }
+    }
+
+    private void fail(Json request, String code, String message) {
+        hasReportedLoss = true;
+        setup.forget(request);
+        write(RpcLine.error(request, code, message));
+    }
+
+    private void tell(List<JsonMap> notifications) {
+        notifications.forEach(notification -> write(RpcLine.lineOf(notification)));
     }
 
     private void refuseTooLarge(RpcLine line, Consumer<byte[]> sender) {
@@ -131,7 +168,8 @@ public final class StdioBridge implements AutoCloseable {
             if (!envelope.isMessage()) {
                 log.accept("a line of the server is no JSON-RPC, and was not relayed");
             } else if (envelope.isResponse()) {
-                handshake.fromServer(envelope);
+                hasReportedLoss = false;
+                setup.fromServer(line);
                 write(line.isTooLarge() ? line.tooLargeError() : line.bytes());
             } else if (line.isTooLarge()) {
                 refuseTooLarge(line, session::write);
@@ -155,7 +193,10 @@ public final class StdioBridge implements AutoCloseable {
                 log.accept(String.valueOf(reason.getMessage()));
             }
             String message = reason.getMessage() + ". This request may have run, and is not sent again";
-            openRequests.forEach(id -> write(RpcLine.error(id, reason.code(), message)));
+            openRequests.forEach(id -> fail(id, reason.code(), message));
+            if (!ended.isDone() && isInputOpen && !hasReportedLoss) {
+                tell(setup.resourceUpdates()); // or a client that only listens would wait forever
+            }
         }
     }
 }

@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.mcp.ExposedServer;
+import io.unibus.mcp.RootsPolicy;
 import io.unibus.protocol.chain.MemberName;
 import java.io.IOException;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.function.Consumer;
 public final class StdioServer implements ExposedServer {
     private final ServerProcess.Starter starter;
     private final int places;
+    private final RootsPolicy roots;
     private final Consumer<String> log;
     private final Set<IncomingCall> calls = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
@@ -22,9 +24,10 @@ public final class StdioServer implements ExposedServer {
      * @param places the number of calls that the offer admits at once
      * @param log takes lines for the operator, which may have any characters
      */
-    public StdioServer(ServerProcess.Starter starter, int places, Consumer<String> log) {
+    public StdioServer(ServerProcess.Starter starter, int places, RootsPolicy roots, Consumer<String> log) {
         this.starter = starter;
         this.places = places;
+        this.roots = roots;
         this.log = log;
     }
 
@@ -49,7 +52,7 @@ public final class StdioServer implements ExposedServer {
             String prefix = "process " + server.process().pid() + " for " + client + ": ";
             log.accept(prefix + "started");
             try {
-                outcome = new ServerSession(call, server.process(), line -> log.accept(prefix + line))
+                outcome = new ServerSession(call, server.process(), roots, line -> log.accept(prefix + line))
                         .relay(() -> calls.size() >= places);
             } finally {
                 log.accept(prefix + outcome);

@@ -7,6 +7,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.mcp.ExposedServer;
 import io.unibus.mcp.McpService;
+import io.unibus.mcp.RootsPolicy;
 import io.unibus.mcp.http.HttpExposure;
 import io.unibus.mcp.stdio.StdioServer;
 import io.unibus.node.cli.call.BusRoomCommand;
@@ -69,6 +70,12 @@ final class McpExposeCommand extends BusRoomCommand {
             description = "Serve only this member, by endpoint or signed name; repeatable. Default: all.")
     private List<String> allowed = List.of();
 
+    @Option(
+            names = "--pass-roots",
+            description = "Pass each client's roots to the server. A file server then lets the client choose any folder"
+                    + " of this machine. Default: the server gets no roots.")
+    private boolean passesRoots;
+
     @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
     private String description = "";
 
@@ -82,7 +89,7 @@ final class McpExposeCommand extends BusRoomCommand {
             ServiceOffer offer = stdioOffer();
             expose(identity, notices, List.of(offer), stdioServer(offer, notices));
         } else {
-            HttpExposure server = new HttpExposure(http.url(), clients(), notices::tell);
+            HttpExposure server = new HttpExposure(http.url(), clients(), roots(), notices::tell);
             expose(identity, notices, server.offers(new McpService(name, McpService.Form.HTTP), description), server);
         }
     }
@@ -93,13 +100,17 @@ final class McpExposeCommand extends BusRoomCommand {
                 .concurrency(clients());
     }
 
+    private RootsPolicy roots() {
+        return passesRoots ? RootsPolicy.PASS : RootsPolicy.WITHHOLD;
+    }
+
     private int clients() {
         return (int) Math.min(concurrency, Integer.MAX_VALUE);
     }
 
     private ExposedServer stdioServer(ServiceOffer offer, StderrNotices notices) {
         requireProgram(command.get(0));
-        return new StdioServer(new ServerProgram(command), offer.concurrency(), notices::tell);
+        return new StdioServer(new ServerProgram(command), offer.concurrency(), roots(), notices::tell);
     }
 
     /** Serves until a signal comes or the room is lost, and closes the server. */

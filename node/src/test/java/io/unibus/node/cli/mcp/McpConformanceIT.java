@@ -26,7 +26,7 @@ final class McpConformanceIT {
     private static McpPrograms programs;
     private static Path token;
     private static String direct;
-    private static String throughRoom;
+    private static ServiceScene scene;
 
     @BeforeAll
     @Timeout(value = 240, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -36,19 +36,22 @@ final class McpConformanceIT {
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         opened.push(fixture::destroyForcibly);
-        ServiceScene scene = new ServiceScene(directory);
+        scene = new ServiceScene(directory);
         opened.push(scene);
         direct = fixture.inputReader(UTF_8).readLine();
         token = directory.resolve("token");
+    }
 
-        Process expose = scene.start("bob", "mcp expose team fixture --allow Alice --http " + direct);
-        Process connect =
-                scene.start("alice", "mcp connect team fixture --from Bob --http 127.0.0.1:0 --token-file " + token);
+    /** Exposes the server under a name, and returns the URL at the other end. */
+    private static String throughRoom(String name, String... options) throws IOException {
+        Process expose = scene.start("bob", "mcp expose team " + name + " --allow Alice --http " + direct, options);
+        Process connect = scene.start(
+                "alice", "mcp connect team " + name + " --from Bob --http 127.0.0.1:0 --token-file " + token);
 
-        assertThat(expose.errorReader(UTF_8).readLine()).isEqualTo("exposing fixture in team");
+        assertThat(expose.errorReader(UTF_8).readLine()).isEqualTo("exposing " + name + " in team");
         String ready = connect.inputReader(UTF_8).readLine();
         assertThat(ready).matches("mcp ready http=http://127.0.0.1:\\d+/mcp");
-        throughRoom = ready.substring(ready.indexOf('=') + 1);
+        return ready.substring(ready.indexOf('=') + 1);
     }
 
     @AfterAll
@@ -60,16 +63,18 @@ final class McpConformanceIT {
 
     @Test
     void revisionWithSessionsGivesTheSameResultsThroughARoom() throws IOException, InterruptedException {
-        assertSameResults("2025-11-25", 44);
+        assertSameResults("2025-11-25", 44, throughRoom("sessions"));
     }
 
     @Test
     @Tag("exhaustive")
     void statelessRevisionGivesTheSameResultsThroughARoom() throws IOException, InterruptedException {
-        assertSameResults("2026-07-28", 164);
+        // The suite of this revision has scenarios in which the server needs roots.
+        assertSameResults("2026-07-28", 164, throughRoom("stateless", "--pass-roots"));
     }
 
-    private static void assertSameResults(String revision, int passing) throws IOException, InterruptedException {
+    private static void assertSameResults(String revision, int passing, String throughRoom)
+            throws IOException, InterruptedException {
         String expected = programs.run("conformance/run-suite.mjs", revision, direct);
         String relayed = programs.run("conformance/run-suite.mjs", revision, throughRoom, token.toString());
 

@@ -16,6 +16,7 @@ import io.unibus.gateway.loopback.LoopbackAddress;
 import io.unibus.gateway.loopback.LoopbackServer;
 import io.unibus.mcp.McpService;
 import io.unibus.mcp.RemoteServer;
+import io.unibus.mcp.RootsPolicy;
 import io.unibus.mcp.http.HttpExposure;
 import io.unibus.mcp.http.HttpRelay;
 import io.unibus.node.TestNode;
@@ -39,11 +40,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -58,6 +61,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends HTTP through both ends of the bridge and a node. Bob exposes the servers. */
@@ -76,6 +80,7 @@ final class McpOverHttpIT {
     private final McpService service = new McpService("server" + names.incrementAndGet(), McpService.Form.HTTP);
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private final List<String> log = new CopyOnWriteArrayList<>();
+    private RootsPolicy roots = RootsPolicy.WITHHOLD;
 
     @BeforeAll
     static void start(@TempDir Path directory) {
@@ -165,11 +170,48 @@ final class McpOverHttpIT {
     }
 
     @Test
-    void largeBodiesArriveWhole() throws Exception {
+    void serverGetsNoRootsAndReadsEachBodyAsJson() throws Exception {
+        expose(exchange -> exchange.respond(
+                200,
+                exchange.header("Content-Type").orElseThrow(),
+                exchange.body().readAllBytes()));
+        URI url = connect(scene.alice);
+        String list = "{'roots':[{'uri':'file:///private'}]}";
+
+        HttpResponse<String> handshake =
+                postAsUtf7(url, McpPipes.request(7, "initialize", "{'capabilities':{'roots':{}}}"));
+
+        assertThat(handshake.body()).contains("initialize").doesNotContain("roots");
+        assertThat(handshake.headers().firstValue("Content-Type")).contains("application/json");
+        assertThat(postAsUtf7(url, "{'id':0,'result':" + list + "}").body())
+                .contains("-32601")
+                .doesNotContain("private");
+        assertThat(postAsUtf7(url, "{'method':'notifications/roots/list_changed'}")
+                        .statusCode())
+                .isEqualTo(202);
+        assertError(
+                postAsUtf7(url, McpPipes.request(7, "tools/call", "{'inputResponses':{'a':" + list + "}}")),
+                400,
+                "roots-refused");
+    }
+
+    private static HttpResponse<String> postAsUtf7(URI url, String body) throws IOException, InterruptedException {
+        return send(HttpRequest.newBuilder(url)
+                .header("Content-Type", "application/json; charset=utf-7")
+                .POST(BodyPublishers.ofString(McpPipes.json(body))));
+    }
+
+    @ParameterizedTest
+    @EnumSource(RootsPolicy.class)
+    void largeBodiesArriveWhole(RootsPolicy policy) throws Exception {
+        roots = policy;
         expose(exchange ->
                 exchange.respond(200, "application/json", exchange.body().readAllBytes()));
-        byte[] body = new byte[3 << 20];
-        new Random(1).nextBytes(body);
+        byte[] noise = new byte[3 << 19];
+        new Random(1).nextBytes(noise);
+        byte[] body = McpPipes.request(
+                        7, "tools/call", "{'a':'" + HexFormat.of().formatHex(noise) + "'}")
+                .getBytes(UTF_8);
         HttpRequest request = HttpRequest.newBuilder(connect(scene.alice))
                 .POST(BodyPublishers.ofByteArray(body))
                 .build();
@@ -184,7 +226,7 @@ final class McpOverHttpIT {
                 "text/plain",
                 Integer.toString(exchange.body().readAllBytes().length).getBytes(UTF_8)));
         URI url = connect(scene.alice);
-        byte[] body = new byte[20_000];
+        byte[] body = (REQUEST + " ".repeat(20_000 - REQUEST.length())).getBytes(UTF_8);
         HttpRequest.Builder chunked =
                 HttpRequest.newBuilder(url).POST(BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(body)));
 
@@ -324,6 +366,51 @@ final class McpOverHttpIT {
     }
 
     @Test
+    @Tag("long")
+    void sessionOutlivesAWorkerThatReconnectsLate() throws Exception {
+        Process worker =
+                scene.start("bob", "mcp expose team " + service.name() + " --http " + listen(withSessions("one")));
+        opened.push(worker::destroyForcibly);
+        assertThat(worker.errorReader(UTF_8).readLine()).startsWith("exposing");
+        URI url = connect(scene.alice);
+        String session = post(url).headers().firstValue(SESSION).orElseThrow();
+
+        signal("STOP", worker);
+        restartBus();
+        CompletableFuture<HttpResponse<String>> listener = http.sendAsync(
+                HttpRequest.newBuilder(url).header(SESSION, session).build(), BodyHandlers.ofString());
+        HttpResponse<String> meanwhile = post(url, SESSION, session);
+        signal("CONT", worker);
+
+        assertError(meanwhile, 503, "no-worker");
+        assertThat(meanwhile.headers().firstValue("Retry-After")).isPresent();
+        assertThat(listener.get().body()).isEqualTo("one 1");
+        assertThat(post(url, SESSION, session).body()).isEqualTo("one 1");
+    }
+
+    private static void signal(String name, Process process) throws IOException, InterruptedException {
+        assertThat(ServiceScene.exitCode(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start()))
+                .isZero();
+    }
+
+    /** Kills the scene's nats-server, which its node starts again, and waits until the scene's clients are back. */
+    private static void restartBus() {
+        ProcessHandle bus = ProcessHandle.current()
+                .descendants()
+                .filter(child -> child.info().command().orElse("").endsWith("nats-server"))
+                .filter(child -> child.info()
+                        .commandLine()
+                        .orElse("")
+                        .contains(state.resolveSibling("data").toString()))
+                .findFirst()
+                .orElseThrow();
+        bus.destroyForcibly();
+        bus.onExit().join();
+        scene.alice.publish("back").join();
+        scene.bob.publish("back").join();
+    }
+
+    @Test
     void listeningClientsLeaveRoomForRequests() throws Exception {
         expose(exchange -> {
             if (exchange.method().equals("GET")) {
@@ -442,7 +529,7 @@ final class McpOverHttpIT {
     }
 
     private AutoCloseable exposeUrl(URI url) {
-        HttpExposure exposure = new HttpExposure(url, 2, log::add);
+        HttpExposure exposure = new HttpExposure(url, 2, roots, log::add);
         List<ServiceHandle> offered = exposure.offers(service, "").stream()
                 .map(offer -> scene.bob.serve(offer, exposure))
                 .toList();

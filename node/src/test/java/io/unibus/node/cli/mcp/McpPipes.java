@@ -12,12 +12,13 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /** An MCP client's two pipes, and a server for it. */
 final class McpPipes {
     /**
-     * A server that appends what it reads to the file {@code $0}, and has a child. It answers a request with both pids, but for the
-     * methods in its {@code case}.
+     * A server that appends what it reads to the file {@code $0}, and has a child. It answers a request with both pids and the
+     * fields in {@code $1}, but for the methods in its {@code case}.
      */
     private static final String SERVER = """
             sleep 600 >/dev/null &
@@ -35,7 +36,7 @@ final class McpPipes {
                     *'"method":"flood"'*)
                         printf '{"result":"'; head -c 17000000 /dev/zero | tr '\\0' x
                         echo '","jsonrpc":"2.0","id":'"${id%%,*}}" ;;
-                    *'"id":'*'"method"'*) echo '{"jsonrpc":"2.0","id":'"${id%%,*}"',"result":{"pids":"'"$$ $!"'"}}' ;;
+                    *'"id":'*'"method"'*) echo '{"jsonrpc":"2.0","id":'"${id%%,*}"',"result":{"pids":"'"$$ $!"'"'"$1}}" ;;
                 esac
             done
             """;
@@ -54,6 +55,20 @@ final class McpPipes {
 
     static List<String> server(Object transcript) {
         return List.of("sh", "-c", SERVER, transcript.toString());
+    }
+
+    /** Returns a server whose results have further fields, written with apostrophes for quotation marks. */
+    static List<String> server(Object transcript, String fields) {
+        return List.of("sh", "-c", SERVER, transcript.toString(), "," + json(fields));
+    }
+
+    /** Returns JSON that is written with apostrophes for quotation marks. */
+    static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    static String request(int id, String method, String params) {
+        return json("{'jsonrpc':'2.0','id':" + id + ",'method':'" + method + "','params':" + params + "}");
     }
 
     static String request(int id, String method) {
@@ -94,7 +109,9 @@ final class McpPipes {
 
     private JsonMap response(Json id, String field) throws IOException {
         JsonMap response = (JsonMap) Json.parse(line());
-        assertThat(response.get("id")).as("%s", response).contains(id);
+        assertThat(response.get("id"))
+                .as("%s", response)
+                .isEqualTo(Optional.of(id).filter(known -> !known.equals(Json.NULL)));
         return response.object(field).orElseThrow(() -> new AssertionError(response));
     }
 }

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.gateway.json.Json;
 import io.unibus.mcp.McpService;
 import io.unibus.mcp.RemoteServer;
+import io.unibus.mcp.RootsPolicy;
 import io.unibus.mcp.stdio.StdioBridge;
 import io.unibus.mcp.stdio.StdioServer;
 import io.unibus.node.cli.call.ServiceScene;
@@ -112,6 +114,90 @@ final class StdioBridgeIT {
         assertThat(client.ask(1, "tools/list")).isNotEqualTo(first);
         assertThat(Files.readAllLines(transcript()))
                 .containsExactly(request(1, "initialize"), INITIALIZED, request(1, "tools/list"));
+    }
+
+    @Test
+    void callerWithoutTheBridgeGetsNoRootsToTheServer() throws IOException {
+        expose();
+        String roots = "{'roots':[{'uri':'file:///private'}]}";
+        String unsolicited = McpPipes.json("{'jsonrpc':'2.0','id':0,'result':" + roots + "}");
+        try (OutgoingCall call = scene.alice.call(service.service())) {
+            McpPipes client = new McpPipes(call.output(), call.input());
+            assertThat(client.line()).isEmpty();
+
+            client.send(
+                    unsolicited,
+                    "[" + unsolicited + "]",
+                    McpPipes.json("{'jsonrpc':'2.0','method':'notifications/roots/list_changed'}"),
+                    request(1, "tools/call", "{'inputResponses':{'a':" + roots + "}}"),
+                    request(2, "initialize", "{'capabilities':{'roots':{}}}"));
+
+            client.error(Json.NULL, "roots-refused");
+            client.error(Json.of(1), "roots-refused");
+            client.pids(2);
+        }
+        assertThat(Files.readString(transcript())).hasLineCount(2).doesNotContain("private", "\"roots\"");
+    }
+
+    @Test
+    void newServerGetsTheSubscriptionsAndTheClientIsNotified() throws Exception {
+        List<String> server = McpPipes.server(transcript(), "'capabilities':{'tools':{'listChanged':true}}");
+        AutoCloseable first = expose(scene.bob, offer(), server);
+        McpPipes client = connect();
+        String level = request(2, "logging/setLevel", "{'level':'debug'}");
+        String kept = request(3, "resources/subscribe", "{'uri':'notes://kept'}");
+        client.send(request(1, "initialize"), INITIALIZED, level, kept);
+        client.send(request(4, "resources/subscribe", "{'uri':'notes://left'}"));
+        client.send(request(5, "resources/unsubscribe", "{'uri':'notes://left'}"));
+        for (int id = 1; id <= 5; id++) {
+            client.pids(id);
+        }
+
+        first.close();
+        assertThat(client.line()).contains("notifications/resources/updated", "notes://kept");
+        Files.delete(transcript());
+        expose(scene.bob, offer(), server);
+        client.send(request(6, "tools/call"));
+
+        assertThat(client.line()).contains("notifications/tools/list_changed");
+        assertThat(client.line()).contains("notifications/resources/updated", "notes://kept");
+        client.pids(6);
+        assertThat(Files.readAllLines(transcript()))
+                .containsExactly(request(1, "initialize"), INITIALIZED, level, kept, request(6, "tools/call"));
+    }
+
+    @Test
+    void newServerThatNoNotificationCanAnnounceFailsOneRequest() throws Exception {
+        McpPipes client = clientOfReplacedServer("'capabilities':{'tools':{}}", "'capabilities':{'tools':{}}");
+        client.ask(2, "ping");
+        client.ask(3, "tools/list");
+
+        client.send(request(4, "tools/call"));
+
+        assertThat(client.error(Json.of(4), "server-replaced")).contains("was not sent");
+        client.ask(5, "tools/call");
+        assertThat(Files.readAllLines(transcript())).doesNotContain(request(4, "tools/call"));
+    }
+
+    @Test
+    void newServerOfAnotherRevisionIsNotUsed() throws Exception {
+        McpPipes client = clientOfReplacedServer("'protocolVersion':'2025-11-25'", "'protocolVersion':'2024-11-05'");
+
+        client.send(request(2, "tools/call"));
+
+        assertThat(client.error(Json.of(2), "failed")).contains("restart the client");
+    }
+
+    private McpPipes clientOfReplacedServer(String oldFields, String newFields) throws Exception {
+        AutoCloseable first = expose(scene.bob, offer(), McpPipes.server(transcript(), oldFields));
+        McpPipes client = connect();
+        client.ask(1, "initialize");
+        first.close();
+        while (log.stream().noneMatch(line -> line.startsWith("lost the MCP server"))) {
+            Thread.sleep(10);
+        }
+        expose(scene.bob, offer(), McpPipes.server(transcript(), newFields));
+        return client;
     }
 
     @Test
@@ -293,7 +379,8 @@ final class StdioBridgeIT {
     }
 
     private AutoCloseable expose(BusRoom room, ServiceOffer offer, List<String> command) {
-        StdioServer server = new StdioServer(new ServerProgram(command), offer.concurrency(), log::add);
+        StdioServer server =
+                new StdioServer(new ServerProgram(command), offer.concurrency(), RootsPolicy.WITHHOLD, log::add);
         ServiceHandle offered = room.serve(offer, server);
         opened.push(() -> {
             offered.close();
