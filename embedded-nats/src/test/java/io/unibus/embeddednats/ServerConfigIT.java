@@ -108,13 +108,10 @@ class ServerConfigIT {
             out.write(("CONNECT {\"user\":\"app\",\"pass\":" + ConfigQuoting.quoted(Scenario.PASSWORD.reveal())
                             + "}\r\n" + "PING\r\n".repeat(pings))
                     .getBytes(StandardCharsets.UTF_8));
-            int pongs = 0;
             var lines = new java.io.BufferedReader(
                     new java.io.InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             socket.setSoTimeout(60_000);
-            for (String line = lines.readLine(); pongs < pings; line = lines.readLine()) {
-                pongs += "PONG".equals(line) ? 1 : 0;
-            }
+            long pongs = lines.lines().filter("PONG"::equals).limit(pings).count();
             assertThat(pongs).isEqualTo(pings);
         }
         server.stop();
