@@ -43,6 +43,9 @@ interface ClusterNetwork {
     /** Delays the packets from and to a node from now on, and loses some. */
     void congest(int node);
 
-    /** Undoes every {@link #cut} and {@link #congest}. */
+    /** Limits the link of a node to so many Mbit/s in each direction from now on. */
+    void throttle(int node, int megabits);
+
+    /** Undoes every {@link #cut}, {@link #congest} and {@link #throttle}. */
     void heal();
 }

@@ -160,6 +160,11 @@ final class ClusterNode {
         process().killJvm();
     }
 
+    /** Limits its link to the other nodes to so many Mbit/s, until {@link Cluster#heal}. */
+    void throttle(int megabits) {
+        network.throttle(number, megabits);
+    }
+
     void pauseJvm() {
         pause(jvm());
     }

@@ -74,6 +74,11 @@ final class LoopbackNetwork implements ClusterNetwork {
     }
 
     @Override
+    public void throttle(int node, int megabits) {
+        throw new AssertionError("loopback paths cannot be throttled: ask for withPartitions()");
+    }
+
+    @Override
     public void heal() {
         // nothing was cut
     }

@@ -181,15 +181,24 @@ final class NamespaceNetwork implements ClusterNetwork, AutoCloseable {
 
     @Override
     public void congest(int node) {
-        limit(name + node, "eth0");
-        limit(name + "bridge", "port" + node);
+        limitLink(node, CONGESTED);
+    }
+
+    @Override
+    public void throttle(int node, int megabits) {
+        limitLink(node, "rate " + megabits + "mbit burst 128kb latency 100ms");
+    }
+
+    private void limitLink(int node, String shape) {
+        limit(name + node, "eth0", shape);
+        limit(name + "bridge", "port" + node, shape);
         congested.add(node);
     }
 
     /** Makes a link narrow and its queue short. Packets wait in the queue, and are lost when it is full. */
-    private static void limit(String namespace, String device) {
-        Command.run(List.of(
-                ("tc -n " + namespace + " qdisc replace dev " + device + " root tbf " + CONGESTED).split(" ", -1)));
+    private static void limit(String namespace, String device, String shape) {
+        Command.run(
+                List.of(("tc -n " + namespace + " qdisc replace dev " + device + " root tbf " + shape).split(" ", -1)));
     }
 
     @Override

@@ -15,6 +15,11 @@ final class ConfigText {
      * password is logged.
      */
     private static final int TRACED_LENGTH = 40;
+    /**
+     * Limits the unacknowledged data that a server sends to replicas that catch up. Pings wait behind this data on the one
+     * route, so the server's default of 64 MiB breaks a slow route again and again.
+     */
+    private static final int CATCH_UP_BYTES = 2 << 20;
 
     private final StringBuilder text = new StringBuilder(2048);
 
@@ -88,6 +93,7 @@ final class ConfigText {
         value("  store_dir", storeDirectory);
         line("  max_file_store: " + maxStore);
         line("  sync_interval: always");
+        line("  max_outstanding_catchup: " + CATCH_UP_BYTES);
         line("}");
     }
 
