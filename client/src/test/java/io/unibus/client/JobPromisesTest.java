@@ -89,6 +89,22 @@ final class JobPromisesTest {
     }
 
     @Test
+    void aLargeJobIsDownloadedOnceHoweverLongThatTakes() {
+        String id = jobs(alice).submit(JOB.text("x".repeat(50_000))).id();
+        world.time.pass(MOMENT);
+        List<Integer> downloads = new ArrayList<>();
+        world.node.onPage = length -> {
+            if (length > 0) {
+                downloads.add(length);
+                world.time.pass(Duration.ofSeconds(70));
+            }
+        };
+
+        assertFails(CallException.DEADLINE, jobs(bob).find(id).orElseThrow(), LONG);
+        assertThat(downloads).hasSize(1);
+    }
+
+    @Test
     void aWorkerThatCannotRenewIsInterruptedBeforeAnotherBegins() {
         work(bob, Duration.ofHours(1));
         JobHandle job = jobs(alice).submit(JOB);

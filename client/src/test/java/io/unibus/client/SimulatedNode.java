@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.IntConsumer;
 
 /** A node in simulated time: {@link FakeRoutes}, the histories of rooms, and a bus. Verifies no signature of a request. */
 final class SimulatedNode {
@@ -44,6 +45,9 @@ final class SimulatedNode {
     private final Map<RoomId, SimulatedRoom> rooms = new LinkedHashMap<>();
     private final SimulatedBus bus;
     private int requests;
+
+    /** Receives the length of each page of a history before it is sent. */
+    IntConsumer onPage = length -> {};
 
     SimulatedNode(SimulatedTime time) {
         this.time = time;
@@ -126,7 +130,9 @@ final class SimulatedNode {
                 .map(parts -> rooms.get(new RoomId(parts.get(1))))
                 .filter(named -> named.hasMember(request.caller()));
         if (room.isPresent() && path.get(2).equals("history")) {
-            return page(sent, room.get().history(), request.query());
+            HttpResponse<byte[]> page = page(sent, room.get().history(), request.query());
+            onPage.accept(page.body().length);
+            return page;
         }
         Answer answer = routes.answer(request);
         if (!request.method().equals("GET") && answer.status() < 300) {

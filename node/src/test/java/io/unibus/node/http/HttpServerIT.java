@@ -346,6 +346,22 @@ class HttpServerIT {
     }
 
     @Test
+    void bodyThatMakesProgressOutlastsTheTimeLimit() throws Exception {
+        restartWithShortLimits();
+        try (RawConnection connection = RawConnection.to(server.url())) {
+            connection.sendLines(
+                    "POST /rooms HTTP/1.1",
+                    HOST,
+                    CALLER,
+                    "Content-Type: application/json",
+                    "Content-Length: 1000000",
+                    "");
+            drip(connection, " ".repeat(50_000));
+            assertThat(code(connection.read().body())).isEqualTo("malformed-json");
+        }
+    }
+
+    @Test
     void bodyThatDripsTimesOut() throws Exception {
         restartWithShortLimits();
         try (RawConnection connection = RawConnection.to(server.url())) {

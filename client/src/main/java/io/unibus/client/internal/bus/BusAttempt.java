@@ -1,6 +1,7 @@
 package io.unibus.client.internal.bus;
 
 import io.nats.client.AuthenticationException;
+import io.unibus.client.internal.http.HttpProxy;
 import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -24,6 +25,9 @@ final class BusAttempt {
     /** The same for what comes before the first packet: looking up the name, and loading classes. */
     private static final Duration PREPARATION = Duration.ofSeconds(1);
 
+    /** The head start through a proxy: longer, since a direct connection is only for a proxy that fails. */
+    private static final Duration PROXY_HEAD_START = Duration.ofSeconds(2);
+
     /** A last bound, for a slow lookup or a name with many addresses. jnats limits the time for each address. */
     private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -33,6 +37,7 @@ final class BusAttempt {
     }
 
     private final URI address;
+    private final Optional<HttpProxy> proxy;
     private final Optional<SSLContext> tls;
     private final BiPredicate<String, String> isExpected;
 
@@ -51,14 +56,25 @@ final class BusAttempt {
      * @param tls the trusted certificates, with which TLS is required; empty for those of the platform
      * @param isExpected tests the id and the name of the server
      */
-    BusAttempt(URI address, Optional<SSLContext> tls, BiPredicate<String, String> isExpected) {
+    BusAttempt(
+            URI address, Optional<HttpProxy> proxy, Optional<SSLContext> tls, BiPredicate<String, String> isExpected) {
         this.address = address;
+        this.proxy = proxy;
         this.tls = tls;
         this.isExpected = isExpected;
     }
 
     URI address() {
         return address;
+    }
+
+    Optional<HttpProxy> proxy() {
+        return proxy;
+    }
+
+    @Override
+    public String toString() {
+        return address + proxy.map(used -> " through " + used).orElse("");
     }
 
     BusTransport transport() {
@@ -138,7 +154,7 @@ final class BusAttempt {
     /** Notes that a connection is about to be made, and how it is ended early. */
     synchronized void dials(Runnable end) {
         hangUp = end;
-        silentFrom = System.nanoTime() + HEAD_START.toNanos();
+        silentFrom = System.nanoTime() + (proxy.isPresent() ? PROXY_HEAD_START : HEAD_START).toNanos();
     }
 
     /**

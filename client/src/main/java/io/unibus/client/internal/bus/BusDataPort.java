@@ -1,20 +1,19 @@
 package io.unibus.client.internal.bus;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.nats.client.ErrorListener;
 import io.nats.client.Options;
 import io.nats.client.api.ServerInfo;
 import io.nats.client.impl.SocketDataPort;
+import io.unibus.client.internal.http.HttpProxy;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.MessageHeaderFilter;
-import java.io.ByteArrayOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +23,14 @@ import org.jspecify.annotations.Nullable;
  * Public because jnats creates it by its class name.
  */
 public final class BusDataPort extends SocketDataPort {
-    private static final int MOST_GREETING_BYTES = 32_768;
-
     private final MessageHeaderFilter filter = new MessageHeaderFilter();
+    private final AtomicLong bytesWritten = new AtomicLong();
+    private final AtomicLong reads = new AtomicLong();
+
+    /** The socket below TLS. Closing that of TLS would wait for a blocked write. */
+    private volatile @Nullable Socket plain;
+
+    private volatile String serverId = "";
     private @Nullable BusAttempt attempt;
     private boolean isGreeted;
     private boolean hasWritten;
@@ -34,11 +38,16 @@ public final class BusDataPort extends SocketDataPort {
     /** Carries the attempt, as the error listener among the options: jnats hands a port nothing else. */
     interface Carrier extends ErrorListener {
         BusAttempt attempt();
+
+        /** Receives the port of each address that jnats tries. */
+        void created(BusDataPort port);
     }
 
     @Override
     public void afterConstruct(Options options) {
-        attempt = ((Carrier) options.getErrorListener()).attempt();
+        Carrier carrier = (Carrier) options.getErrorListener();
+        carrier.created(this);
+        attempt = carrier.attempt();
         attempt.dials(this::hangUp);
     }
 
@@ -46,8 +55,27 @@ public final class BusDataPort extends SocketDataPort {
         return Objects.requireNonNull(attempt);
     }
 
-    private void hangUp() {
-        @Nullable Socket current = socket; // jnats forgets one that fails to connect
+    long bytesWritten() {
+        return bytesWritten.get();
+    }
+
+    long reads() {
+        return reads.get();
+    }
+
+    /** Returns whether this is a connection to the bus's own port, and its server greets another one in time. */
+    boolean isServerAlive(Duration limit) {
+        try {
+            return attempt().transport() == BusTransport.NATS
+                    && serverId.equals(ServerGreeting.fetch(socket.getRemoteSocketAddress(), limit)
+                            .getServerId());
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    void hangUp() {
+        @Nullable Socket current = plain == null ? socket : plain; // jnats forgets one that fails to connect
         try {
             if (current != null) {
                 current.close();
@@ -60,6 +88,7 @@ public final class BusDataPort extends SocketDataPort {
     @Override
     public void upgradeToSecure() throws IOException {
         String name = attempt().address().getHost().replaceAll("[\\[\\]]", "");
+        plain = socket;
         socket = HostCheckedTls.begin(trust(), socket, name);
         in = socket.getInputStream();
         out = socket.getOutputStream();
@@ -86,6 +115,7 @@ public final class BusDataPort extends SocketDataPort {
         }
         while (!filter.hasOutput()) {
             int count = super.read(target, offset, length);
+            reads.incrementAndGet();
             if (count < 0 || filter.skipPayload(count)) {
                 return count;
             }
@@ -95,6 +125,11 @@ public final class BusDataPort extends SocketDataPort {
     }
 
     private void upgradeToWebSocket() throws IOException {
+        Optional<HttpProxy> proxy = attempt().proxy();
+        if (proxy.isPresent()) {
+            WebSocketHandshake.openTunnel(
+                    proxy.get(), attempt().address().getHost() + ":" + attempt().port(), in, out);
+        }
         if (attempt().address().getScheme().equals("wss")) {
             upgradeToSecure();
         } else if (attempt().tls().isPresent()) {
@@ -102,7 +137,7 @@ public final class BusDataPort extends SocketDataPort {
         }
         WebSocketHandshake.perform(attempt().address(), in, out);
         WebSocketOutput frames = new WebSocketOutput(out);
-        in = new WebSocketInput(in, frames);
+        in = new WebSocketInput(in, frames, reads::incrementAndGet);
         out = frames;
     }
 
@@ -110,36 +145,17 @@ public final class BusDataPort extends SocketDataPort {
         return new IOException("it has no TLS, which a client with an authority requires");
     }
 
-    /** Reads the line with which a server begins, and after which it waits, and leaves it in the filter. */
+    /** Reads the server's greeting, and leaves it in the filter. */
     private void readGreeting() throws IOException {
-        ByteArrayOutputStream line = new ByteArrayOutputStream();
-        byte[] part = new byte[1_024];
-        int count;
-        do {
-            count = in.read(part);
-            if (count < 0) {
-                throw new EOFException("it closed the connection without a greeting");
-            }
-            line.write(part, 0, count);
-        } while (part[count - 1] != '\n' && line.size() < MOST_GREETING_BYTES);
-        ServerInfo server = parse(line.toString(UTF_8));
+        byte[] line = ServerGreeting.read(in);
+        ServerInfo server = ServerGreeting.parse(line);
+        serverId = server.getServerId();
         attempt().greetedBy(server.getServerId(), server.getServerName());
         if (attempt().tls().isPresent() && !isSecure && !server.isTLSRequired() && !server.isTLSAvailable()) {
             throw lacksTls();
         }
-        filter.feed(line.toByteArray(), 0, line.size());
+        filter.feed(line, 0, line.length);
         isGreeted = true;
-    }
-
-    private static ServerInfo parse(String line) throws IOException {
-        if (!line.startsWith("INFO {")) {
-            throw new IOException("what answers there is no nats-server");
-        }
-        try {
-            return new ServerInfo(line.strip());
-        } catch (IllegalArgumentException e) {
-            throw new IOException("its greeting is malformed", e);
-        }
     }
 
     @Override
@@ -148,6 +164,7 @@ public final class BusDataPort extends SocketDataPort {
             hasWritten = true;
             attempt().sendsLogin();
         }
+        bytesWritten.addAndGet(length);
         super.write(bytes, length);
     }
 }

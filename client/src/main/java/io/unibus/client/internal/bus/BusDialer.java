@@ -1,5 +1,6 @@
 package io.unibus.client.internal.bus;
 
+import io.unibus.client.internal.http.HttpProxy;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ElasticPool;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -35,13 +38,15 @@ final class BusDialer {
 
     private final Set<BusTransport> transports;
     private final Optional<SSLContext> tls;
+    private final Function<URI, Optional<HttpProxy>> proxies;
     private final ThreadFactory threads = ElasticPool.named("unibus-dial");
     private final Set<URI> worked = new HashSet<>();
     private int failedLogins;
 
-    BusDialer(Set<BusTransport> transports, Optional<SSLContext> tls) {
+    BusDialer(Set<BusTransport> transports, Optional<SSLContext> tls, Function<URI, Optional<HttpProxy>> proxies) {
         this.transports = Set.copyOf(transports);
         this.tls = tls;
+        this.proxies = proxies;
     }
 
     /** Returns a link to the first server that answers and lets this client in; fails like {@link BusLink.Connector#connect}. */
@@ -49,13 +54,23 @@ final class BusDialer {
         Race race = new Race(login);
         for (URI address : inOrder(servers.addresses())) {
             boolean hasWorked = worked.contains(address);
-            race.waiting.add(new BusAttempt(address, tls, (id, name) -> servers.expects(address, id, name, hasWorked)));
+            BiPredicate<String, String> isExpected = (id, name) -> servers.expects(address, id, name, hasWorked);
+            for (Optional<HttpProxy> way : waysTo(address)) {
+                race.waiting.add(new BusAttempt(address, way, tls, isExpected));
+            }
         }
         try {
             return race.run();
         } finally {
             race.running.forEach(BusAttempt::cancel);
         }
+    }
+
+    /** Returns the proxy for an address if it has one, and then the direct way. */
+    private List<Optional<HttpProxy>> waysTo(URI address) {
+        Optional<HttpProxy> proxy =
+                BusTransport.of(address) == BusTransport.WEBSOCKET ? proxies.apply(address) : Optional.empty();
+        return proxy.isPresent() ? List.of(proxy, Optional.empty()) : List.of(proxy);
     }
 
     private List<URI> inOrder(List<URI> addresses) {
@@ -73,7 +88,7 @@ final class BusDialer {
         private final BusAttempt.Login login;
         private final Deque<BusAttempt> waiting = new ArrayDeque<>();
         private final List<BusAttempt> running = new ArrayList<>();
-        private final Map<URI, IOException> failures = new LinkedHashMap<>();
+        private final Map<BusAttempt, IOException> failures = new LinkedHashMap<>();
         private final Semaphore ends = new Semaphore(0);
         private boolean isPortReached;
 
@@ -107,7 +122,7 @@ final class BusDialer {
         private void drop(BusAttempt attempt, IOException failure) {
             running.remove(attempt);
             attempt.cancel();
-            failures.put(attempt.address(), failure);
+            failures.put(attempt, failure);
             isPortReached |= attempt.transport() == BusTransport.NATS && attempt.isLoginSent();
             if (isPortReached && failedLogins < MOST_FAILED_LOGINS) {
                 waiting.removeIf(other -> other.transport() == BusTransport.WEBSOCKET);
@@ -118,7 +133,7 @@ final class BusDialer {
             running.remove(winner);
             worked.add(winner.address());
             failedLogins = 0;
-            failures.forEach((address, why) -> ClientLog.debug("passed over {0}: {1}", address, why.getMessage()));
+            failures.forEach((attempt, why) -> ClientLog.debug("passed over {0}: {1}", attempt, why.getMessage()));
         }
     }
 }

@@ -72,7 +72,7 @@ public interface BusLink extends AutoCloseable {
     /**
      * Waits until the server has received everything that was queued, and its denials have been reported.
      *
-     * @return false when the link has ended, or the server has not answered for some seconds
+     * @return false when the link has ended, as it does when the server is silent for some seconds
      */
     boolean flush();
 

@@ -4,27 +4,27 @@ import io.nats.client.AuthenticationException;
 import java.io.IOException;
 import java.net.URI;
 import java.security.cert.CertificateException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
 
 /** Thrown when no address has led to a login. The message has each address with its reason. */
 final class BusUnreachedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    private final LinkedHashMap<URI, IOException> failures;
+    private final @Nullable URI distrusted;
 
-    private BusUnreachedException(Map<URI, IOException> failures) {
+    private BusUnreachedException(Map<BusAttempt, IOException> failures) {
         super(failures.entrySet().stream()
                 .map(failure -> failure.getKey() + " (" + failure.getValue().getMessage() + ")")
                 .collect(Collectors.joining(", ")));
-        this.failures = new LinkedHashMap<>(failures);
+        this.distrusted = firstDistrusted(failures).orElse(null);
     }
 
     /** Returns the refusal of the login if a server has refused it, or else the sum of the failures. */
-    static IOException of(Map<URI, IOException> failures) {
+    static IOException of(Map<BusAttempt, IOException> failures) {
         return failures.values().stream()
                 .filter(AuthenticationException.class::isInstance)
                 .findFirst()
@@ -33,10 +33,14 @@ final class BusUnreachedException extends IOException {
 
     /** Returns the first address whose certificate was not accepted. */
     Optional<URI> distrusted() {
+        return Optional.ofNullable(distrusted);
+    }
+
+    private static Optional<URI> firstDistrusted(Map<BusAttempt, IOException> failures) {
         return failures.entrySet().stream()
                 .filter(failure -> failure.getValue() instanceof SSLHandshakeException refusal
                         && refusal.getCause() instanceof CertificateException)
-                .map(Map.Entry::getKey)
+                .map(failure -> failure.getKey().address())
                 .findFirst();
     }
 }

@@ -10,23 +10,32 @@ import io.nats.client.Statistics;
 import io.nats.client.Subscription;
 import io.nats.client.api.ServerInfo;
 import io.nats.client.impl.Headers;
+import io.unibus.client.internal.http.ProxySettings;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.GrantRequest;
 import io.unibus.protocol.RoomId;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,14 +53,17 @@ public final class NatsLink implements BusLink {
     private static final Duration WEBSOCKET_CONNECT_LIMIT = Duration.ofSeconds(4);
 
     private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
-    private static final int PINGS_WITHOUT_ANSWER = 2;
+
+    /** {@link LinkWatch} decides when a connection is dead. The library would count pings that wait behind a large message. */
+    private static final int UNLIMITED_PINGS = Integer.MAX_VALUE;
+
     private static final int MAX_QUEUED = 16_384;
 
     /** The time-out with which the library does not wait; with zero it would wait for ever. */
     private static final @Nullable Duration NO_WAIT = null;
 
-    /** Longer than it takes to notice a dead connection, which ends the wait too. */
-    private static final Duration FLUSH_LIMIT = Duration.ofSeconds(10);
+    /** A last bound, for a slow network. A dead connection ends the wait within seconds. */
+    private static final Duration FLUSH_LIMIT = Duration.ofMinutes(5);
 
     private static final String MESSAGE_ID = "Nats-Msg-Id";
     private static final byte[] NO_BYTES = {};
@@ -82,9 +94,11 @@ public final class NatsLink implements BusLink {
      */
     public static Connector connector(
             BusLogin login, String inboxPrefix, Optional<SSLContext> tls, Set<BusTransport> transports) {
-        BusDialer dialer = new BusDialer(transports, tls);
+        BusDialer dialer = new BusDialer(transports, tls, ProxySettings.ofProcess()::proxyFor);
         return (servers, rooms, events) -> dialer.connect(servers, attempt -> {
             AtomicLong discarded = new AtomicLong();
+            AtomicLong pongs = new AtomicLong();
+            AtomicReference<BusDataPort> port = new AtomicReference<>();
             Options options = optionsFor(attempt)
                     .noEcho()
                     .connectionName("unibus client")
@@ -93,30 +107,42 @@ public final class NatsLink implements BusLink {
                     .inboxPrefix(inboxPrefix)
                     .maxReconnects(0)
                     .pingInterval(PING_INTERVAL)
-                    .maxPingsOut(PINGS_WITHOUT_ANSWER)
+                    .maxPingsOut(UNLIMITED_PINGS)
                     .maxMessagesInOutgoingQueue(MAX_QUEUED)
                     .callbackExecutor(new DirectExecutorService())
-                    .readListener(new MessageDelivery(events))
-                    .errorListener(new ConnectionErrors(events, discarded, attempt))
+                    .readListener(new MessageDelivery(events, pongs))
+                    .errorListener(new ConnectionErrors(events, discarded, attempt, port))
                     .connectionListener((connection, event) -> {
                         if (event == ConnectionListener.Events.CLOSED && attempt.isLoginSent()) {
                             events.lost();
                         }
                     })
                     .build();
-            return new NatsLink(Nats.connect(options), login.endpoint(), attempt.address(), discarded);
+            ScheduledExecutorService timers = options.getScheduledExecutor(); // ends with the connection
+            Connection connection = Nats.connect(options);
+            new WatchedLine(Objects.requireNonNull(port.get()), connection.getStatistics(), pongs).watchOn(timers);
+            return new NatsLink(connection, login.endpoint(), attempt.address(), discarded);
         });
     }
 
-    /** Returns the options that say where to connect. A WebSocket and its TLS are hidden from the library. */
-    private static Options.Builder optionsFor(BusAttempt attempt) {
+    /** Returns the options that say where to connect. A WebSocket, its proxy and its TLS are hidden from the library. */
+    private static Options.Builder optionsFor(BusAttempt attempt) throws UnknownHostException {
         Options.Builder options = Options.builder().dataPortType(BusDataPort.class.getName());
         if (attempt.transport() == BusTransport.WEBSOCKET) {
-            return options.server("nats://" + attempt.address().getHost() + ":" + attempt.port())
-                    .connectionTimeout(WEBSOCKET_CONNECT_LIMIT);
+            return options.server("nats://" + firstHop(attempt)).connectionTimeout(WEBSOCKET_CONNECT_LIMIT);
         }
         attempt.tls().ifPresent(options::sslContext);
         return options.server(attempt.address().toString()).connectionTimeout(CONNECT_LIMIT);
+    }
+
+    /** Returns the host and port to connect to. A proxy's name is resolved here, since the library refuses one with "_". */
+    private static String firstHop(BusAttempt attempt) throws UnknownHostException {
+        if (attempt.proxy().isEmpty()) {
+            return attempt.address().getHost() + ":" + attempt.port();
+        }
+        InetSocketAddress proxy = attempt.proxy().get().address();
+        String host = InetAddress.getAllByName(proxy.getHostString())[0].getHostAddress();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + proxy.getPort();
     }
 
     @Override
@@ -221,8 +247,42 @@ public final class NatsLink implements BusLink {
         }
     }
 
+    private record WatchedLine(BusDataPort port, Statistics statistics, AtomicLong pongs) implements LinkWatch.Line {
+        void watchOn(ScheduledExecutorService timers) {
+            LinkWatch watch = new LinkWatch(this, System::nanoTime);
+            Runnable check = () -> {
+                if (!watch.check()) {
+                    port.hangUp();
+                }
+            };
+            long millis = LinkWatch.INTERVAL.toMillis();
+            try {
+                var unused = timers.scheduleWithFixedDelay(check, millis, millis, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException e) {
+                ClientLog.debug("a link has ended right after its login");
+            }
+        }
+
+        @Override
+        public LinkWatch.Traffic traffic() {
+            return new LinkWatch.Traffic(port.bytesWritten(), port.reads(), statistics.getPings(), pongs.get());
+        }
+
+        @Override
+        public boolean isServerAlive(Duration limit) {
+            return port.isServerAlive(limit);
+        }
+    }
+
     /** Takes each message from the queue of its subscription as soon as the library has put it there. */
-    private record MessageDelivery(Events events) implements ReadListener {
+    private record MessageDelivery(Events events, AtomicLong pongs) implements ReadListener {
+        @Override
+        public void protocol(String operation, @Nullable String text) {
+            if (operation.equals("PONG")) {
+                pongs.incrementAndGet();
+            }
+        }
+
         @Override
         public void message(String operation, Message message) {
             @Nullable Subscription subscription = message.getSubscription();
@@ -286,8 +346,14 @@ public final class NatsLink implements BusLink {
         }
     }
 
-    private record ConnectionErrors(Events events, AtomicLong discarded, BusAttempt attempt)
+    private record ConnectionErrors(
+            Events events, AtomicLong discarded, BusAttempt attempt, AtomicReference<BusDataPort> port)
             implements BusDataPort.Carrier {
+        @Override
+        public void created(BusDataPort latest) {
+            port.set(latest);
+        }
+
         @Override
         public void errorOccurred(Connection connection, String error) {
             Matcher violation = VIOLATION.matcher(error);

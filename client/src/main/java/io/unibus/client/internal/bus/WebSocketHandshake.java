@@ -3,6 +3,7 @@ package io.unibus.client.internal.bus;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.unibus.client.internal.http.HttpProxy;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,7 +16,7 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The request with which a connection of HTTP becomes a WebSocket (RFC 6455, 4.1). */
+/** The requests with which a connection of HTTP, to a node or to a proxy, becomes a WebSocket (RFC 6455, 4.1). */
 final class WebSocketHandshake {
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final int MOST_HEAD_BYTES = 32_768;
@@ -23,6 +24,26 @@ final class WebSocketHandshake {
     private static final Pattern ACCEPT = Pattern.compile("(?im)^Sec-WebSocket-Accept:[ \t]*(\\S+)");
 
     private WebSocketHandshake() {}
+
+    /** Asks a proxy for a tunnel to a host and port (RFC 9110, 9.3.6). */
+    static void openTunnel(HttpProxy proxy, String target, InputStream in, OutputStream out) throws IOException {
+        String login = proxy.authorization()
+                .map(secret -> "Proxy-Authorization: " + secret + "\r\n")
+                .orElse("");
+        out.write(("CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + login + "\r\n").getBytes(US_ASCII));
+        String status = statusOf(readHead(in));
+        if (!status.startsWith("2")) {
+            throw new IOException("it refuses a tunnel with " + status);
+        }
+    }
+
+    private static String statusOf(String head) throws IOException {
+        Matcher status = STATUS.matcher(head);
+        if (!status.lookingAt()) {
+            throw new IOException("its answer is not HTTP");
+        }
+        return status.group(1);
+    }
 
     /** Sends the request and reads the head of the answer, and no byte more. */
     static void perform(URI address, InputStream in, OutputStream out) throws IOException {
@@ -40,12 +61,9 @@ final class WebSocketHandshake {
                         "\r\n")
                 .getBytes(US_ASCII));
         String head = readHead(in);
-        Matcher status = STATUS.matcher(head);
-        if (!status.lookingAt()) {
-            throw new IOException("its answer is not HTTP");
-        }
-        if (!status.group(1).equals("101")) {
-            throw new IOException("it answers " + status.group(1) + meaningOf(status.group(1)));
+        String status = statusOf(head);
+        if (!status.equals("101")) {
+            throw new IOException("it answers " + status + meaningOf(status));
         }
         Matcher accept = ACCEPT.matcher(head);
         if (!accept.find() || !accept.group(1).equals(acceptOf(key))) {

@@ -22,6 +22,7 @@ final class WebSocketInput extends InputStream {
 
     private final InputStream in;
     private final WebSocketOutput replies;
+    private final Runnable onPong;
     private final ByteBuffer ahead = ByteBuffer.allocate(65_536).limit(0);
 
     /** The bytes of the current frame's payload that have not been returned yet. */
@@ -29,9 +30,10 @@ final class WebSocketInput extends InputStream {
 
     private boolean isEnded;
 
-    WebSocketInput(InputStream in, WebSocketOutput replies) {
+    WebSocketInput(InputStream in, WebSocketOutput replies, Runnable onPong) {
         this.in = in;
         this.replies = replies;
+        this.onPong = onPong;
     }
 
     @Override
@@ -77,6 +79,8 @@ final class WebSocketInput extends InputStream {
         }
         if (kind == PING) {
             replies.answerPing(payload);
+        } else {
+            onPong.run();
         }
     }
 

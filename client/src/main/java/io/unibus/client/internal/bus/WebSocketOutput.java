@@ -10,21 +10,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes bytes as binary frames of a WebSocket (RFC 6455, 5.2): each frame in one piece, masked eight bytes at a time, where
  * jnats takes two pieces and single bytes. One thread writes.
+ *
+ * <p>Puts pings between the frames of a long message. Their answers show {@link LinkWatch} that an upload makes progress.
  */
 final class WebSocketOutput extends OutputStream {
     private static final int FINAL_BINARY = 0x82;
+    private static final int FINAL_PING = 0x89;
     private static final int FINAL_PONG = 0x8A;
     private static final int MASKED = 0x80;
     private static final int TWO_BYTES_OF_LENGTH = 126;
     private static final int MOST_HEADER_BYTES = 8;
 
-    /** A whole frame fills the 64 KiB that a node copies at once. */
-    private static final int MOST_PAYLOAD_BYTES = 65_536 - MOST_HEADER_BYTES;
+    /** A node copies this much at once. */
+    private static final int BUFFER_BYTES = 65_536;
+
+    /** Two frames and their pings fill the buffer. */
+    private static final int MOST_PAYLOAD_BYTES = BUFFER_BYTES / 2 - 2 * MOST_HEADER_BYTES;
 
     private final OutputStream out;
     private final SecureRandom random = new SecureRandom();
-    private final ByteBuffer frame = ByteBuffer.allocate(MOST_HEADER_BYTES + MOST_PAYLOAD_BYTES);
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private final AtomicReference<byte @Nullable []> ping = new AtomicReference<>();
+    private int bytesSincePing;
 
     WebSocketOutput(OutputStream out) {
         this.out = out;
@@ -47,31 +54,44 @@ final class WebSocketOutput extends OutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         byte @Nullable [] asked = ping.getAndSet(null);
         if (asked != null) {
-            writeFrame(FINAL_PONG, ByteBuffer.wrap(asked));
+            addFrame(FINAL_PONG, ByteBuffer.wrap(asked));
         }
         for (int done = 0; done < length; done += MOST_PAYLOAD_BYTES) {
-            writeFrame(
-                    FINAL_BINARY, ByteBuffer.wrap(bytes, offset + done, Math.min(MOST_PAYLOAD_BYTES, length - done)));
+            int count = Math.min(MOST_PAYLOAD_BYTES, length - done);
+            addFrame(FINAL_BINARY, ByteBuffer.wrap(bytes, offset + done, count));
+            bytesSincePing += count;
+            if (bytesSincePing >= MOST_PAYLOAD_BYTES) {
+                bytesSincePing = 0;
+                addFrame(FINAL_PING, ByteBuffer.allocate(0));
+            }
         }
+        writeBuffer();
     }
 
-    private void writeFrame(int kind, ByteBuffer payload) throws IOException {
-        frame.clear().put((byte) kind);
+    private void writeBuffer() throws IOException {
+        out.write(buffer.array(), 0, buffer.position());
+        buffer.clear();
+    }
+
+    private void addFrame(int kind, ByteBuffer payload) throws IOException {
+        if (buffer.remaining() < MOST_HEADER_BYTES + payload.remaining()) {
+            writeBuffer();
+        }
+        buffer.put((byte) kind);
         if (payload.remaining() < TWO_BYTES_OF_LENGTH) {
-            frame.put((byte) (MASKED | payload.remaining()));
+            buffer.put((byte) (MASKED | payload.remaining()));
         } else {
-            frame.put((byte) (MASKED | TWO_BYTES_OF_LENGTH)).putShort((short) payload.remaining());
+            buffer.put((byte) (MASKED | TWO_BYTES_OF_LENGTH)).putShort((short) payload.remaining());
         }
         int key = random.nextInt();
-        frame.putInt(key);
+        buffer.putInt(key);
         long mask = ((long) key << Integer.SIZE) | Integer.toUnsignedLong(key);
         while (payload.remaining() >= Long.BYTES) {
-            frame.putLong(payload.getLong() ^ mask);
+            buffer.putLong(payload.getLong() ^ mask);
         }
         while (payload.hasRemaining()) {
             mask = Long.rotateLeft(mask, Byte.SIZE);
-            frame.put((byte) (payload.get() ^ mask));
+            buffer.put((byte) (payload.get() ^ mask));
         }
-        out.write(frame.array(), 0, frame.position());
     }
 }

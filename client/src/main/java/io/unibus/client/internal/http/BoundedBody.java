@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,30 +21,34 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
     /** Enough for a list of 50,000 members. */
     public static final int MAX_BYTES = 8 << 20;
 
+    /** The time limit begins anew after this many bytes, so a slow network passes, and a mere trickle does not. */
+    static final int PROGRESS_BYTES = 32 << 10;
+
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
-    private final CompletionStage<byte[]> bodyInTime;
+    private final Duration limit;
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
     private volatile Flow.@Nullable Subscription subscription;
+    private CompletableFuture<Boolean> progress = new CompletableFuture<>();
+    private int sizeAtProgress;
 
-    private BoundedBody(long nanos) {
-        this.bodyInTime = body.orTimeout(Math.max(0, nanos), TimeUnit.NANOSECONDS)
-                .exceptionallyCompose(failure -> failure instanceof TimeoutException ? tooLate() : body);
+    private BoundedBody(Duration limit) {
+        this.limit = limit;
     }
 
-    /** @param limit the time from now until the body is complete; then it fails with an {@link HttpTimeoutException} */
+    /** @param limit the time without progress after which the body fails with an {@link HttpTimeoutException} */
     public static HttpResponse.BodyHandler<byte[]> handler(Duration limit) {
-        long begun = System.nanoTime();
-        return response -> new BoundedBody(limit.toNanos() - (System.nanoTime() - begun));
+        return response -> new BoundedBody(limit);
     }
 
     @Override
     public CompletionStage<byte[]> getBody() {
-        return bodyInTime;
+        return body;
     }
 
     @Override
     public void onSubscribe(Flow.Subscription newSubscription) {
         this.subscription = newSubscription;
+        restartTimer();
         newSubscription.request(Long.MAX_VALUE);
     }
 
@@ -61,11 +64,20 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
             buffer.get(bytes);
             received.writeBytes(bytes);
         }
+        if (received.size() - sizeAtProgress >= PROGRESS_BYTES) {
+            restartTimer();
+        }
     }
 
-    private CompletableFuture<byte[]> tooLate() {
-        closeConnection();
-        return CompletableFuture.failedFuture(new HttpTimeoutException("no whole body in time"));
+    private void restartTimer() {
+        progress.complete(true);
+        sizeAtProgress = received.size();
+        progress = new CompletableFuture<Boolean>().completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS);
+        var unused = progress.thenAccept(isInTime -> {
+            if (!isInTime && body.completeExceptionally(new HttpTimeoutException("no whole body in time"))) {
+                closeConnection();
+            }
+        });
     }
 
     private void closeConnection() {
@@ -77,11 +89,13 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
 
     @Override
     public void onError(Throwable cause) {
+        progress.complete(true);
         body.completeExceptionally(cause);
     }
 
     @Override
     public void onComplete() {
+        progress.complete(true);
         body.complete(received.toByteArray());
     }
 }

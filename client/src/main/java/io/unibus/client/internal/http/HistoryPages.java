@@ -24,6 +24,9 @@ public final class HistoryPages {
     /** The number of frames to ask for. Smaller on a network that is too slow for a full page within the time-out. */
     private final AtomicInteger pageSize = new AtomicInteger(MAX_PAGE);
 
+    private final AtomicInteger openReads = new AtomicInteger();
+    private volatile boolean hasFailed;
+
     /** Reads a page of at most this number of frames after a position, as {@link ControlPlane#history} does. */
     public interface PageSource {
         HistoryPage read(RoomId room, long after, int count);
@@ -32,6 +35,11 @@ public final class HistoryPages {
     public HistoryPages(PageSource source, RoomId room) {
         this.source = source;
         this.room = room;
+    }
+
+    /** Returns whether a page is on its way, and the one before it has arrived. A page that stalls fails by itself. */
+    public boolean isReading() {
+        return openReads.get() > 0 && !hasFailed;
     }
 
     public RoomId room() {
@@ -91,13 +99,20 @@ public final class HistoryPages {
 
     /** @throws UnreachableException also when the node cannot answer now but may later */
     private HistoryPage read(long after, int count) {
+        boolean hasArrived = false;
+        openReads.incrementAndGet();
         try {
-            return source.read(room, after, count);
+            HistoryPage page = source.read(room, after, count);
+            hasArrived = true;
+            return page;
         } catch (ProblemException e) {
             if (ClientFailures.isTransient(e)) {
                 throw new UnreachableException("the node cannot show the history now: " + e.getMessage(), e);
             }
             throw e;
+        } finally {
+            hasFailed = !hasArrived;
+            openReads.decrementAndGet();
         }
     }
 }

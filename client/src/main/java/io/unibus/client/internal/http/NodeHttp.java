@@ -11,6 +11,7 @@ import io.unibus.protocol.Headers;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.ProxySelector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -18,7 +19,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -29,7 +29,6 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends requests to one node over HTTP/1.1, each with limits of time and answer size. Follows no redirects and repeats
@@ -40,8 +39,9 @@ public final class NodeHttp {
     private static final int EXCHANGE_IDLE_SECONDS = 2;
     private static final byte[] NO_BODY = {};
     private static final String JSON = "application/json";
-    /** Part of Java's message for an answer that is not HTTP, such as a TLS alert. */
-    private static final String NO_HTTP = "parsing HTTP/1.1 status line";
+
+    /** A request gets one second more for each of these parts of its body, since the progress of an upload cannot be seen. */
+    private static final int UPLOAD_BYTES_PER_SECOND = 32_000;
 
     private final URI url;
     private final Optional<RequestSigner> caller;
@@ -75,7 +75,22 @@ public final class NodeHttp {
 
     private static Transport overNetwork(
             URI url, Optional<SSLContext> tls, Duration connectTimeout, Duration requestTimeout) {
+        ProxySettings settings = ProxySettings.ofProcess();
+        settings.allowTunnelPassword();
+        HttpClient direct = client(url, tls, connectTimeout, HttpClient.Builder.NO_PROXY);
+        Optional<HttpProxy> proxy = settings.proxyFor(url);
+        if (proxy.isEmpty()) {
+            return request -> direct.send(request, BoundedBody.handler(requestTimeout));
+        }
+        Duration forTwoHops = connectTimeout.multipliedBy(2);
+        HttpClient proxied =
+                client(url, tls, forTwoHops, ProxySelector.of(proxy.get().address()));
+        return new ProxiedHttp(url, proxy.get(), proxied, direct, requestTimeout)::send;
+    }
+
+    private static HttpClient client(URI url, Optional<SSLContext> tls, Duration connectTimeout, ProxySelector proxy) {
         HttpClient.Builder builder = HttpClient.newBuilder()
+                .proxy(proxy)
                 .version(HttpClient.Version.HTTP_1_1)
                 .followRedirects(HttpClient.Redirect.NEVER)
                 .executor(exchangeThreads())
@@ -85,8 +100,7 @@ public final class NodeHttp {
         } else {
             builder.sslContext(new UnusedTlsContext()).sslParameters(new SSLParameters());
         }
-        HttpClient http = builder.build();
-        return request -> http.send(request, BoundedBody.handler(requestTimeout));
+        return builder.build();
     }
 
     /** Returns a few threads that end when they are idle. Java's own pool starts some for each request that is under way. */
@@ -136,8 +150,8 @@ public final class NodeHttp {
             return exchange("GET", path, NO_BODY, mediaType);
         } catch (OutcomeUnknownException e) {
             throw new UnreachableException(
-                    "no answer from " + url + " to GET " + path + " (" + reason(e.getCause()) + "): see the node's log"
-                            + " and its " + url + "/readyz, then try again",
+                    "no answer from " + url + " to GET " + path + " (" + HttpFailures.reason(e.getCause())
+                            + "): see the node's log" + " and its " + url + "/readyz, then try again",
                     e);
         }
     }
@@ -185,7 +199,7 @@ public final class NodeHttp {
     private HttpResponse<byte[]> exchange(String method, String path, byte[] body, String mediaType) {
         URI uri = URI.create(url + path);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
-                .timeout(requestTimeout)
+                .timeout(requestTimeout.plusSeconds(body.length / UPLOAD_BYTES_PER_SECOND))
                 .method(method, body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body))
                 .header("Accept", mediaType + ", application/problem+json")
                 .header(Headers.API_LEVEL, String.valueOf(ApiLevel.latest().number()));
@@ -202,24 +216,23 @@ public final class NodeHttp {
     }
 
     /**
-     * Sends a request and waits for the complete answer. The limit covers the whole exchange, also a body that arrives
-     * slowly. Does not use the future of {@code sendAsync}, which completes in the common pool: callers may occupy all
+     * Sends a request and waits for the complete answer. {@link BoundedBody} limits the time for its body.
+     * Does not use the future of {@code sendAsync}, which completes in the common pool: callers may occupy all
      * threads of that pool.
      */
     private HttpResponse<byte[]> await(String method, String path, HttpRequest request) {
-        long deadline = System.nanoTime() + requestTimeout.toNanos();
+        Duration limit = request.timeout().orElseThrow();
+        long deadline = System.nanoTime() + limit.toNanos();
         try {
             return transport.send(request);
-        } catch (HttpConnectTimeoutException e) {
+        } catch (HttpConnectTimeoutException | ConnectException e) {
             throw failed(method, path, e);
         } catch (IOException e) {
             // The HTTP client may wrap the cause in an exception of the same type, and may report a timeout as a closed
             // connection.
             if (e instanceof HttpTimeoutException || System.nanoTime() - deadline >= 0) {
                 throw outcomeUnknown(
-                        method,
-                        path,
-                        new TimeoutException("no whole answer within " + requestTimeout.toMillis() + " ms"));
+                        method, path, new TimeoutException("no whole answer within " + limit.toMillis() + " ms"));
             }
             throw failed(method, path, e.getCause() instanceof IOException cause ? cause : e);
         } catch (InterruptedException e) {
@@ -235,9 +248,11 @@ public final class NodeHttp {
                 return untrusted.get();
             }
         }
-        if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+        if (HttpFailures.isUnconnected(cause)) {
+            String ignoredProxy =
+                    ProxySettings.ofProcess().problemFor(url).map("; "::concat).orElse("");
             return new UnreachableException(
-                    "cannot connect to " + url + " (" + reason(cause)
+                    "cannot connect to " + url + " (" + HttpFailures.reason(cause) + ignoredProxy
                             + "): check that `unibus node` runs there and that the URL is right",
                     cause);
         }
@@ -246,28 +261,9 @@ public final class NodeHttp {
 
     private OutcomeUnknownException outcomeUnknown(String method, String path, Throwable cause) {
         return new OutcomeUnknownException(
-                "the outcome of " + method + " " + path + " at " + url + " is unknown (" + reason(cause)
+                "the outcome of " + method + " " + path + " at " + url + " is unknown (" + HttpFailures.reason(cause)
                         + "): it may or may not have been carried out; check before you repeat it",
                 cause);
-    }
-
-    private static String reason(@Nullable Throwable cause) {
-        if (cause == null) {
-            return "no reason given";
-        }
-        String message = cause.getMessage();
-        if (message != null && message.startsWith(NO_HTTP)) { // the rest may be unprintable
-            return "the answer is not HTTP: use https: for a node with TLS";
-        }
-        if (message != null && !message.isBlank()) {
-            return message;
-        }
-        if (cause instanceof ConnectException) { // the HTTP client leaves its message empty
-            return cause.getCause() instanceof UnresolvedAddressException
-                    ? "the host name cannot be resolved"
-                    : "connection refused";
-        }
-        return cause.getClass().getSimpleName();
     }
 
     private static URI requireHttp(URI url) {

@@ -177,8 +177,10 @@ final class JobResults {
             try {
                 if (!runtime.await(result, limit.compareTo(FOR_EVER) < 0 ? limit : FOR_EVER)) {
                     requireOver();
-                    if (!runtime.await(result, PATIENCE)) {
-                        throw new UnreachableException("cannot read the result of job " + id + ": no node answers");
+                    while (!runtime.await(result, PATIENCE)) {
+                        if (!records.isReading()) {
+                            throw new UnreachableException("cannot read the result of job " + id + ": no node answers");
+                        }
                     }
                 }
                 return valueOf(result);

@@ -106,6 +106,11 @@ final class RecordStore {
         return result;
     }
 
+    /** Returns whether records are being downloaded. */
+    boolean isReading() {
+        return history.isReading();
+    }
+
     private synchronized Optional<JobRecord> findKept(RecordOrigin origin) {
         return Optional.ofNullable(kept.get(origin)).map(Kept::record);
     }

@@ -35,6 +35,9 @@ public final class RoomJobs implements JobQueue {
     /** The time between two looks for records that the bus has not delivered, and for jobs that have expired. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
+    /** The lowest rate that a submission waits for. The job travels to the node, and back as its receipt. */
+    private static final int MIN_BYTES_PER_SECOND = 8_000;
+
     /**
      * The parts of the room that jobs need.
      *
@@ -190,10 +193,21 @@ public final class RoomJobs implements JobQueue {
             history.awaitEnd(JobResults.PATIENCE);
         }
         CompletableFuture<JobEntry> submission = submitOnce(request, key);
-        if (!parts.runtime().await(submission, JobResults.PATIENCE)) {
+        if (!parts.runtime().await(submission, JobResults.PATIENCE) && !awaitTransfer(submission, request)) {
             throw notConfirmed("no node has confirmed it, and this client goes on trying");
         }
         return results.handleOf(JobResults.valueOf(submission));
+    }
+
+    /** Waits for the further time that a job needs on a slow network, while the link lives. Returns whether it is decided. */
+    private boolean awaitTransfer(CompletableFuture<JobEntry> submission, JobRequest request) {
+        int seconds = request.body().bytes().length / MIN_BYTES_PER_SECOND;
+        for (int waited = 0; waited < seconds && history.liveSince().isPresent(); waited++) {
+            if (parts.runtime().await(submission, Duration.ofSeconds(1))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isCurrent() {

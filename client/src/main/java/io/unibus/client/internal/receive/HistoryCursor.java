@@ -24,6 +24,8 @@ import java.util.function.LongSupplier;
  * that are gone, which it reports. A method that throws may be called again. Not thread-safe; the creator closes it.
  */
 final class HistoryCursor implements AutoCloseable {
+    private static final int LARGE_FRAME_BYTES = 32 << 10;
+
     /** The parts that all cursors of a lane share. */
     record Context(HistoryPages pages, RoomCodec codec, LaneReports reports, LongSupplier nanoTime) {}
 
@@ -44,6 +46,7 @@ final class HistoryCursor implements AutoCloseable {
     private long handled;
 
     private Optional<FrameAnchor> anchor;
+    private boolean isAnchorLarge;
     private long pageThrough;
     private long pageFetchedAt;
     private int lateAnswers;
@@ -107,6 +110,7 @@ final class HistoryCursor implements AutoCloseable {
         long probed = anchor.map(FrameAnchor::position).orElse(reached);
         HistoryPage probe = context.pages().at(probed);
         beginning = probe.beginning();
+        isAnchorLarge = probe.frames().stream().anyMatch(HistoryCursor::isLarge);
         Optional<FrameAnchor> found = probe.frames().stream()
                 .filter(frame -> frame.position() == probed)
                 .findFirst()
@@ -134,6 +138,23 @@ final class HistoryCursor implements AutoCloseable {
         lateAnswers = 0;
         context.reports().lost(MessageLoss.Cause.ROLLED_BACK, reached - common);
         return new Verification(probe.last(), true);
+    }
+
+    /**
+     * Returns whether the last frame was large and the history still ends with it. A routine check then omits {@link #verify},
+     * which would download that frame each time.
+     */
+    boolean restsAfterLargeFrame() {
+        if (!isAnchorLarge) {
+            return false;
+        }
+        HistoryPage range = context.pages().range();
+        beginning = range.beginning();
+        return range.last() == position;
+    }
+
+    private static boolean isLarge(StoredFrame frame) {
+        return frame.bytes().length >= LARGE_FRAME_BYTES;
     }
 
     /**
@@ -202,6 +223,7 @@ final class HistoryCursor implements AutoCloseable {
         }
         position = frame.position();
         anchor = Optional.of(FrameAnchor.of(frame));
+        isAnchorLarge = isLarge(frame);
         return messages;
     }
 

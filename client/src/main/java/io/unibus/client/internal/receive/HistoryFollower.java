@@ -159,7 +159,7 @@ public final class HistoryFollower {
     public void awaitEnd(Duration patience) {
         long check = askForCheck();
         for (long before = reached(); !runtime.await(() -> isOver(check), patience); before = reached()) {
-            if (reached() == before) {
+            if (reached() == before && !isReading()) {
                 throw new UnreachableException(
                         "cannot read the history of room " + context.pages().room() + ": no node answers");
             }
@@ -169,6 +169,15 @@ public final class HistoryFollower {
                 throw closed.get();
             }
         }
+    }
+
+    /** Returns whether a part of the history is being downloaded, which takes long on a slow network. */
+    public boolean isReading() {
+        return context.pages().isReading();
+    }
+
+    private synchronized boolean isInDoubt() {
+        return checkMade < checkNeeded || isBetweenLinks;
     }
 
     private synchronized boolean isOver(long check) {
@@ -267,6 +276,9 @@ public final class HistoryFollower {
     /** Returns the last position of the history, and leaves a cursor that belongs to it. */
     private long verifiedEnd() {
         if (cursor.isPresent()) {
+            if (!isInDoubt() && cursor.get().restsAfterLargeFrame()) {
+                return cursor.get().position();
+            }
             HistoryCursor.Verification found = cursor.get().verify(true);
             if (!found.wentBack()) {
                 return found.last();

@@ -179,6 +179,7 @@ public final class HistoryInput implements FrameInput {
     private void readToEnd() {
         try {
             end.filter(cursor -> !parts.dispatcher().subscribers().isEmpty())
+                    .filter(cursor -> isInDoubt || !cursor.restsAfterLargeFrame())
                     .ifPresent(cursor -> readUntil(cursor, verify(cursor)));
         } catch (UnreachableException | ProblemException e) {
             ClientLog.debug("cannot read the history of room {0} yet: {1}", parts.room(), e.getMessage());

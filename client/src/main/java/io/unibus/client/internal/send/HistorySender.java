@@ -30,6 +30,9 @@ public final class HistorySender implements FrameSource {
     /** The time after which a sent frame that was not received is looked up in the history. */
     static final Duration RECEIPT_LIMIT = Duration.ofSeconds(1);
 
+    /** The time of a round trip above which a frame may have reached the server only during it. */
+    private static final Duration SLOW_ROUND_TRIP = Duration.ofMillis(100);
+
     private enum State {
         /** It has no frame. It must find the end of the history before it seals one. */
         LOCATING,
@@ -64,6 +67,9 @@ public final class HistorySender implements FrameSource {
     private OptionalLong arrivedAt = OptionalLong.empty();
     private int lateAnswers;
     private boolean isTimed;
+
+    /** True once the server is known to have received the outstanding frame. */
+    private boolean isUploaded;
 
     /** @param onFailure receives a failure that must end the room */
     public HistorySender(
@@ -138,6 +144,7 @@ public final class HistorySender implements FrameSource {
                 copies = List.copyOf(all);
                 state = State.AWAITING_RECEIPT;
                 sentAt = runtime.nanoTime();
+                isUploaded = false;
                 arrivedAt = OptionalLong.empty();
                 watchTime(RECEIPT_LIMIT);
                 return made;
@@ -254,8 +261,36 @@ public final class HistorySender implements FrameSource {
         }
         if (before == State.LOCATING) {
             locate();
-        } else if (before == State.AWAITING_RECEIPT) {
+        } else if (before == State.AWAITING_RECEIPT && needsLookup(sent)) {
             act(sent, new FrameLookup(pages, codec, sent, runtime::nanoTime).find(after));
+        }
+    }
+
+    /**
+     * Waits for what is on its way on the link, and returns whether the frame must be looked up now. Otherwise a slow network
+     * would carry it again and again. After a slow upload the time for the receipt begins anew, and the next call waits for the
+     * receipt's download.
+     */
+    private boolean needsLookup(List<OutgoingFrame> sent) {
+        synchronized (this) {
+            if (arrivedAt.isPresent()) {
+                return true;
+            }
+        }
+        long begin = runtime.nanoTime();
+        boolean wasSlow = permit.link().filter(BusLink::flush).isPresent()
+                && runtime.nanoTime() - begin > SLOW_ROUND_TRIP.toNanos();
+        synchronized (this) {
+            if (state != State.AWAITING_RECEIPT || !copies.equals(sent)) {
+                return false;
+            }
+            if (!wasSlow || isUploaded) {
+                return true;
+            }
+            isUploaded = true;
+            sentAt = runtime.nanoTime();
+            watchTime(RECEIPT_LIMIT);
+            return false;
         }
     }
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.nats.client.AuthenticationException;
+import io.unibus.client.internal.http.HttpProxy;
 import io.unibus.protocol.BusNode;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,7 +29,8 @@ final class BusDialerTest {
             Set.of(WEB_SOCKET),
             List.of(new BusNode("a", URI.create("http://a.invalid"), PORT, List.of(), Optional.of("ID"))));
 
-    private final BusDialer dialer = new BusDialer(EnumSet.allOf(BusTransport.class), Optional.empty());
+    private final BusDialer dialer =
+            new BusDialer(EnumSet.allOf(BusTransport.class), Optional.empty(), url -> Optional.empty());
 
     private interface Port {
         void answer(BusAttempt attempt) throws IOException;
@@ -60,6 +63,19 @@ final class BusDialerTest {
     }
 
     @Test
+    void onlyTheWebSocketIsTriedThroughTheProxyAndThenDirectly() {
+        HttpProxy proxy = new HttpProxy(InetSocketAddress.createUnresolved("p.invalid", 1), Optional.of("secret"));
+        BusDialer proxied =
+                new BusDialer(EnumSet.allOf(BusTransport.class), Optional.empty(), url -> Optional.of(proxy));
+
+        assertThatIOException()
+                .isThrownBy(() -> proxied.connect(SERVERS, attempt -> {
+                    throw new ConnectException("no");
+                }))
+                .withMessage("%s (no), %s through the proxy p.invalid:1 (no), %s (no)", PORT, WEB_SOCKET, WEB_SOCKET);
+    }
+
+    @Test
     void restartedServerIsKnownByItsNameWhereItWasBefore() throws Exception {
         assertThat(connect(attempt -> attempt.greetedBy("ID", "a"))).isEqualTo(PORT);
         assertThat(connect(attempt -> attempt.greetedBy("NEW", "a"))).isEqualTo(PORT);
@@ -84,7 +100,7 @@ final class BusDialerTest {
 
     @Test
     void failureHasEachAddressOfTheForcedTransport() {
-        BusDialer forced = new BusDialer(Set.of(BusTransport.NATS), Optional.empty());
+        BusDialer forced = new BusDialer(Set.of(BusTransport.NATS), Optional.empty(), url -> Optional.empty());
 
         assertThatIOException()
                 .isThrownBy(() -> forced.connect(SERVERS, attempt -> {
@@ -96,7 +112,7 @@ final class BusDialerTest {
     @ParameterizedTest
     @CsvSource({"ws://h/bus, 80", "wss://h/x/bus, 443", "wss://[::1]:8443/bus, 8443"})
     void portIsTheSchemesDefaultUnlessNamed(URI address, int port) {
-        assertThat(new BusAttempt(address, Optional.empty(), (id, name) -> true).port())
+        assertThat(new BusAttempt(address, Optional.empty(), Optional.empty(), (id, name) -> true).port())
                 .isEqualTo(port);
     }
 }

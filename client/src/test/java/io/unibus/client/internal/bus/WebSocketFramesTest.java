@@ -19,7 +19,7 @@ final class WebSocketFramesTest {
 
     private byte[] read(String hex) throws IOException {
         byte[] frames = HexFormat.of().parseHex(hex.replace(" ", ""));
-        return new WebSocketInput(new ByteArrayInputStream(frames), out).readAllBytes();
+        return new WebSocketInput(new ByteArrayInputStream(frames), out, () -> {}).readAllBytes();
     }
 
     private byte[] unmasked(int keyAt, int length) {
@@ -48,6 +48,19 @@ final class WebSocketFramesTest {
         assertThat(unmasked(2, 2)).containsExactly(1, 2);
     }
 
+    @Test
+    void longWriteHasAPingAfterEachFullFrame() throws IOException {
+        out.write(new byte[3 * 32_752 + 1]);
+
+        byte[] all = sent.toByteArray();
+        assertThat(all).hasSize(3 * 32_766 + 7);
+        for (int end = 32_766; end < all.length; end += 32_766) {
+            assertThat(Arrays.copyOfRange(all, end - 6, end + 1))
+                    .startsWith(0x89, 0x80)
+                    .endsWith(0x82);
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"82", "8202 61", "8281 00000000 61", "c201 61", "8301 61", "897e007e", "827f8000000000000000"})
@@ -56,7 +69,7 @@ final class WebSocketFramesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 7, 8, 15, 125, 126, 65_528})
+    @ValueSource(ints = {1, 7, 8, 15, 125, 126, 32_751})
     void writeIsOneMaskedFrame(int length) throws IOException {
         byte[] data = new byte[length];
         new Random(length).nextBytes(data);

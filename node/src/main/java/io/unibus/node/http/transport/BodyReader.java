@@ -26,6 +26,9 @@ public final class BodyReader {
     private static final Problem BROKEN = Problem.of(400, "http-400", "The request body is malformed or incomplete.");
     private static final Problem NO_MEMORY =
             Problem.of(503, "busy", "This node has too many requests under way; try again.");
+    /** The time limit begins anew after this many bytes, so a slow network passes, and a mere trickle does not. */
+    private static final int PROGRESS_BYTES = 128 * 1024;
+
     private final HttpServerExchange exchange;
     private final HttpLimits limits;
     private final BodyBudget budget;
@@ -34,6 +37,7 @@ public final class BodyReader {
     private final Consumer<Problem> failure;
     private ByteArrayOutputStream body = new ByteArrayOutputStream();
     private long held;
+    private long heldAtProgress;
     private XnioExecutor.@Nullable Key deadline;
     private boolean finished;
 
@@ -82,8 +86,7 @@ public final class BodyReader {
             outcome.run();
             return;
         }
-        deadline = exchange.getIoThread()
-                .executeAfter(() -> timeOut(channel), limits.body().toMillis(), TimeUnit.MILLISECONDS);
+        restartTimer(channel);
         channel.getReadSetter().set(this::readArrived);
         channel.resumeReads();
     }
@@ -92,7 +95,18 @@ public final class BodyReader {
         @Nullable Runnable outcome = finished ? null : readAvailable(channel);
         if (outcome != null) {
             finish(channel, outcome);
+        } else if (!finished && held - heldAtProgress >= PROGRESS_BYTES) {
+            restartTimer(channel);
         }
+    }
+
+    private void restartTimer(StreamSourceChannel channel) {
+        if (deadline != null) {
+            deadline.remove();
+        }
+        heldAtProgress = held;
+        deadline = exchange.getIoThread()
+                .executeAfter(() -> timeOut(channel), limits.body().toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void timeOut(StreamSourceChannel channel) {

@@ -6,7 +6,7 @@ import java.time.Duration;
  * The time limits for clients.
  *
  * @param head for receiving the whole head of a request
- * @param body for receiving the whole body of a request
+ * @param body for receiving the body of a request, or the next 128 KiB of it
  * @param linger for receiving the rest of a request that was answered early
  * @param answer for sending a whole answer
  * @param idle between two requests on one connection, and between two parts of an answer

@@ -1,0 +1,41 @@
+package io.unibus.client.internal.http;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.http.HttpConnectTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
+import org.jspecify.annotations.Nullable;
+
+/** Interprets the exceptions of Java's HTTP client. */
+final class HttpFailures {
+    /** Part of Java's message for an answer that is not HTTP, such as a TLS alert. */
+    private static final String NO_HTTP = "parsing HTTP/1.1 status line";
+
+    private HttpFailures() {}
+
+    /** Returns whether no connection was made, so that nothing was sent. */
+    static boolean isUnconnected(IOException failure) {
+        return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException;
+    }
+
+    static String reason(@Nullable Throwable cause) {
+        if (cause == null) {
+            return "no reason given";
+        }
+        String message = cause.getMessage();
+        if (message != null && message.startsWith(NO_HTTP)) { // the rest may be unprintable
+            return "the answer is not HTTP: use https: for a node with TLS";
+        }
+        if (message != null && !message.isBlank()) {
+            return message;
+        }
+        if (cause instanceof ConnectException) { // the HTTP client leaves its message empty
+            return isUnresolved(cause) ? "the host name cannot be resolved" : "connection refused";
+        }
+        return cause.getClass().getSimpleName();
+    }
+
+    private static boolean isUnresolved(@Nullable Throwable cause) {
+        return cause != null && (cause instanceof UnresolvedAddressException || isUnresolved(cause.getCause()));
+    }
+}
