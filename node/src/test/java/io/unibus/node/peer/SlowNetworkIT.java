@@ -52,9 +52,11 @@ final class SlowNetworkIT {
             List<Callable<Boolean>> cases = List.of(
                     () -> run(node, fast, false, SlowNetworkIT::jobIsUploadedOnce),
                     () -> run(node, fast, true, SlowNetworkIT::jobIsUploadedOnce),
-                    () -> run(node, fast, false, SlowNetworkIT::freezeIsNoticedDuringAnUpload),
-                    () -> run(node, fast, true, SlowNetworkIT::freezeIsNoticedDuringAnUpload),
-                    () -> run(node, fast, true, SlowNetworkIT::historyIsRead));
+                    () -> { // one after the other, since a slow download would explain the silence
+                        run(node, fast, false, SlowNetworkIT::freezeIsNoticedDuringAnUpload);
+                        run(node, fast, true, SlowNetworkIT::freezeIsNoticedDuringAnUpload);
+                        return run(node, fast, true, SlowNetworkIT::historyIsRead);
+                    });
             for (Future<Boolean> result : threads.invokeAll(cases)) {
                 result.get();
             }

@@ -20,10 +20,11 @@ final class LinkWatch {
     /** The lowest rate of an upload that explains a silence: 128 kbit/s. */
     private static final long MIN_BYTES_PER_SECOND = 16_000;
 
-    private static final long MAX_UPLOAD_SECONDS = 75;
+    /** Nothing explains a longer silence. */
+    private static final long MAX_SILENT_SECONDS = 75;
 
-    /** The counts since a connection was made. */
-    record Traffic(long bytesWritten, long reads, long pings, long pongs) {}
+    /** Counts that only grow. The last is the progress of HTTP downloads that compete with the connection. */
+    record Traffic(long bytesWritten, long reads, long pings, long pongs, long slowDownloads) {}
 
     /** The connection that is watched. */
     interface Line {
@@ -35,7 +36,7 @@ final class LinkWatch {
 
     private final Line line;
     private final LongSupplier nanoTime;
-    private Traffic previous = new Traffic(0, 0, 0, 0);
+    private Traffic previous = new Traffic(0, 0, 0, 0, 0);
 
     /** Its bytes have reached the server once a later ping is answered. */
     private Traffic mark = previous;
@@ -45,7 +46,7 @@ final class LinkWatch {
     /** Counted in intervals, so that a pause of this process is not taken for silence. */
     private Duration silence = Duration.ZERO;
 
-    /** The length of the silence when the server last greeted. */
+    /** The length of the silence at the last other sign of life. */
     private Duration explained = Duration.ZERO;
 
     LinkWatch(Line line, LongSupplier nanoTime) {
@@ -57,6 +58,7 @@ final class LinkWatch {
     boolean check() {
         Traffic now = line.traffic();
         boolean isSilent = previous.pings() > now.pongs() && now.reads() == previous.reads();
+        boolean isCrowdedOut = now.slowDownloads() != previous.slowDownloads();
         previous = now;
         if (now.pongs() > mark.pings()) {
             confirmedBytes = mark.bytesWritten();
@@ -68,8 +70,10 @@ final class LinkWatch {
             return true;
         }
         silence = silence.plus(INTERVAL);
-        long uploadSeconds = Math.min(MAX_UPLOAD_SECONDS, (now.bytesWritten() - confirmedBytes) / MIN_BYTES_PER_SECOND);
-        if (silence.toSeconds() < uploadSeconds && timeLeft().toMillis() > 0) {
+        long uploadSeconds = Math.min(MAX_SILENT_SECONDS, (now.bytesWritten() - confirmedBytes) / MIN_BYTES_PER_SECOND);
+        if (isCrowdedOut && silence.toSeconds() < MAX_SILENT_SECONDS) {
+            explained = silence;
+        } else if (silence.toSeconds() < uploadSeconds && timeLeft().toMillis() > 0) {
             askServer();
         }
         return timeLeft().toMillis() > 0 || line.traffic().reads() != now.reads();

@@ -11,6 +11,7 @@ import io.nats.client.Subscription;
 import io.nats.client.api.ServerInfo;
 import io.nats.client.impl.Headers;
 import io.unibus.client.internal.http.ProxySettings;
+import io.unibus.client.internal.http.SlowDownloads;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.BusSubjects;
@@ -265,7 +266,8 @@ public final class NatsLink implements BusLink {
 
         @Override
         public LinkWatch.Traffic traffic() {
-            return new LinkWatch.Traffic(port.bytesWritten(), port.reads(), statistics.getPings(), pongs.get());
+            return new LinkWatch.Traffic(
+                    port.bytesWritten(), port.reads(), statistics.getPings(), pongs.get(), SlowDownloads.progress());
         }
 
         @Override

@@ -26,6 +26,7 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
 
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
     private final Duration limit;
+    private final long begunAt = System.nanoTime();
     private final ByteArrayOutputStream received = new ByteArrayOutputStream();
     private volatile Flow.@Nullable Subscription subscription;
     private CompletableFuture<Boolean> progress = new CompletableFuture<>();
@@ -54,6 +55,7 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
 
     @Override
     public void onNext(List<ByteBuffer> buffers) {
+        SlowDownloads.partArrived(Duration.ofNanos(System.nanoTime() - begunAt));
         for (ByteBuffer buffer : buffers) {
             if (received.size() + buffer.remaining() > MAX_BYTES) {
                 closeConnection();

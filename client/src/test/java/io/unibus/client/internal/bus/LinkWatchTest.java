@@ -14,11 +14,12 @@ final class LinkWatchTest implements LinkWatch.Line {
     private long reads;
     private long pings = 1;
     private long pongs;
+    private long slowDownloads;
     private Duration frozenAt = FOR_EVER;
 
     @Override
     public LinkWatch.Traffic traffic() {
-        return new LinkWatch.Traffic(written, reads, pings, pongs);
+        return new LinkWatch.Traffic(written, reads, pings, pongs, slowDownloads);
     }
 
     @Override
@@ -50,6 +51,11 @@ final class LinkWatchTest implements LinkWatch.Line {
     @Test
     void downloadKeepsTheLink() {
         assertThat(lifetime(() -> reads++)).isEqualTo(FOR_EVER);
+    }
+
+    @Test
+    void competingDownloadExplainsALimitedSilence() {
+        assertThat(lifetime(() -> slowDownloads++)).isBetween(Duration.ofSeconds(75), Duration.ofSeconds(80));
     }
 
     @Test
