@@ -41,7 +41,6 @@
     <nullaway.version>0.14.3</nullaway.version>
     <dagger.version>2.61</dagger.version>
     <palantir-java-format.version>2.102.0</palantir-java-format.version>
-    <compiler.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</compiler.checks>
     <!-- Classes of tests that run at once: most wait for servers. A property of Surefire and Failsafe. -->
     <forkCount>2</forkCount>
     <!-- JUnit's tags of the integration tests that the profiles of these names add. -->
@@ -313,24 +312,9 @@
               <!-- "processing" and "classfile" report on annotations of other people's classes. -->
               <arg>-Xlint:all,-processing,-classfile,-serial,-missing-explicit-ctor</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
               <!-- Text is joined by plain code: Java would generate the other kind anew at every start. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>${compiler.checks}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${error-prone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -540,7 +524,40 @@
 
   <profiles>
     <profile>
-      <!-- Adds the integration tests that take long: the main kinds of fault once. -->
+      <!-- Error Prone and NullAway, which make compiling four times as slow. They see only what is compiled: use "clean". -->
+      <id>checks</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:MissingSummary:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${error-prone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds the integration tests that take long: each kind of fault once. -->
       <id>long</id>
       <properties>
         <excluded.tests>exhaustive</excluded.tests>
@@ -613,12 +630,11 @@
     </profile>
     <profile>
       <!--
-        The edit loop: compiles and tests, and leaves the checks of style and of common mistakes, and the unit tests that go
+        The edit loop: compiles and tests, and leaves the checks of style and of dependencies, and the unit tests that go
         through very many cases, to the whole build.
       -->
       <id>fast</id>
       <properties>
-        <compiler.checks>-Xdoclint:none</compiler.checks>
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <mdep.analyze.skip>true</mdep.analyze.skip>
@@ -660,7 +676,6 @@
               <compilerArgs combine.self="override">
                 <arg>-XDstringConcat=inline</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
             </configuration>
             <executions>
               <execution>

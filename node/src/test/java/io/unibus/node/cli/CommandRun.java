@@ -16,7 +16,7 @@ public record CommandRun(int exitCode, String out, String err) {
     public static CommandRun of(List<String> words) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        CommandLine unibus = RootCommand.commandLine();
+        CommandLine unibus = RootCommand.commandLineFor(words.toArray(String[]::new));
         unibus.setOut(new PrintWriter(out, true));
         unibus.setErr(new PrintWriter(err, true));
         int exitCode = unibus.execute(words.toArray(String[]::new));

@@ -6,22 +6,12 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs the tests of the libraries in {@code sdk} against the packaged jar. */
-final class SdkIT {
+/** Runs the tests of the TypeScript library against the packaged jar. */
+final class TypeScriptSdkIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
     private final SdkTools tools = new SdkTools(scenario);
-
-    @Test
-    void thePythonLibraryPassesItsTests() {
-        tools.assumePython();
-
-        String printed = tools.run(SdkTools.PYTHON, "python3", "-m", "unittest", "--verbose");
-
-        System.out.println(printed);
-        assertThat(printed).containsPattern("(?m)^Ran [1-9]");
-    }
 
     @Test
     void theTypeScriptLibraryPassesItsTests() throws IOException, InterruptedException {
@@ -30,6 +20,6 @@ final class SdkIT {
         String printed = tools.run(SdkTools.TYPESCRIPT, "npm", "test");
 
         System.out.println(printed);
-        assertThat(printed).containsPattern("(?m) pass [1-9]");
+        assertThat(printed).containsPattern("(?m) pass [1-9]").containsPattern("(?m) skipped 0$");
     }
 }
