@@ -13,7 +13,6 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.opentest4j.TestAbortedException;
 
 /**
  * Tests a cluster with clients of all kinds under random faults of one or two nodes at a time, with healing in between.
@@ -47,33 +46,17 @@ final class ChaosIT {
 
     @Test
     void nothingIsLostAndNobodyIsWronglyAdmitted() {
-        List<FaultKind> kinds = new ArrayList<>(Settings.chaosKinds());
-        String noFaketime = Command.problemOf(List.of("faketime", "--version"));
-        if (!noFaketime.isEmpty()) {
-            System.out.println("ChaosIT: no wrong clock, because " + noFaketime);
-            kinds.remove(FaultKind.WRONG_CLOCK);
-        }
-        Cluster cluster = start(kinds);
-        cluster.awaitReady();
-        try (Workload workload = Workload.on(cluster, CLIENTS, random).withRaces()) {
+        FaultStage stage = FaultStage.start(scenario, NODES);
+        try (Workload workload = Workload.on(stage.cluster(), CLIENTS, random).withRaces()) {
             long deadline = System.nanoTime() + Settings.chaos().toNanos();
             while (System.nanoTime() - deadline < 0) {
-                strike(workload, kinds);
+                strike(workload, stage.kinds());
                 workload.requireAtWork();
             }
             workload.stop();
             judge(workload);
         }
-    }
-
-    private Cluster start(List<FaultKind> kinds) {
-        try {
-            return scenario.aCluster().withNodes(NODES).withPartitions().start();
-        } catch (TestAbortedException e) {
-            System.out.println("ChaosIT: no partitions, because " + e.getMessage());
-            kinds.removeIf(FaultKind::isOfNetwork);
-            return scenario.aCluster().withNodes(NODES).start();
-        }
+        stage.assumeAllKinds();
     }
 
     private void strike(Workload workload, List<FaultKind> kinds) {

@@ -93,6 +93,7 @@ final class Cluster {
                         .option("--cluster-key", key.toString());
                 if (partitions) { // the test reaches a node through a relay, under another address
                     node.option("--http-names", network.url(number).getAuthority());
+                    node.option("--nats-names", network.nats(number));
                 }
                 options.forEach(node::option);
                 environment.forEach(node::environment);
@@ -216,6 +217,15 @@ final class Cluster {
                     .filter(bucket -> bucket.isWhole(count))
                     .forEach(bucket -> whole.add(bucket.name()));
             return whole.size() == BUCKETS;
+        });
+    }
+
+    /** Waits until the other nodes have current replicas of all buckets and histories, so that they can do without a node. */
+    void awaitSafeToStop(ClusterNode node) {
+        Await.until("the others to be able to do without " + node, REPLICAS_LIMIT, () -> {
+            Await.pause(POLL);
+            Http.Answer answer = Http.get(node.hostUrl(), "/nodes/" + node.name() + "/safe-to-stop");
+            return answer.status() == 200 && answer.json().strings("reasons").isEmpty();
         });
     }
 

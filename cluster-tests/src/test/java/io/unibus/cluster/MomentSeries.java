@@ -15,6 +15,10 @@ final class MomentSeries {
         values[size++] = value;
     }
 
+    synchronized boolean hasAfter(long moment) {
+        return size > 0 && values[size - 1] - moment > 0;
+    }
+
     synchronized int size() {
         return size;
     }

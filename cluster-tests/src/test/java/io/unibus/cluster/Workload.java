@@ -188,6 +188,18 @@ final class Workload implements AutoCloseable {
         return writers;
     }
 
+    /** Waits until each of these nodes has acknowledged a change after this call. */
+    void awaitWrites(List<ClusterNode> nodes, String when) {
+        long now = System.nanoTime();
+        for (ClusterNode node : nodes) {
+            MomentSeries acknowledged = writers.get(node.number() - 1).acknowledgements();
+            Await.until("a write through " + node + " " + when, Cluster.RECOVERY_LIMIT, () -> {
+                requireAtWork();
+                return acknowledged.hasAfter(now);
+            });
+        }
+    }
+
     /** Fails when a client has failed. */
     void requireAtWork() {
         workers.requireNoFailure();

@@ -1,0 +1,83 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.From;
+import io.unibus.client.MessageHistory;
+import io.unibus.client.RawHistory;
+import io.unibus.client.Receipt;
+import io.unibus.client.UnibusClient;
+import io.unibus.protocol.RoomId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Messages in a room with history. Each is stored once, in its sender's order, and all peers read them in one order. */
+final class MessageTraffic implements PeerTraffic {
+    /** The messages that a peer has on their way at once. */
+    private static final int BURST = 3;
+
+    private record Speaker(BusRoom room, Queue<String> said, Queue<String> heard) {}
+
+    private final List<Speaker> speakers;
+
+    private MessageTraffic(List<Speaker> speakers) {
+        this.speakers = speakers;
+    }
+
+    static MessageTraffic in(List<BusRoom> rooms) {
+        List<Speaker> speakers = new ArrayList<>();
+        for (BusRoom room : rooms) {
+            Queue<String> heard = new ConcurrentLinkedQueue<>();
+            room.subscribe(From.beginning(), message -> heard.add(message.text()));
+            speakers.add(new Speaker(room, new ConcurrentLinkedQueue<>(), heard));
+        }
+        return new MessageTraffic(speakers);
+    }
+
+    @Override
+    public boolean attempt(int peer, String text) throws Exception {
+        Speaker speaker = speakers.get(peer);
+        List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
+        for (int i = 0; i < BURST; i++) {
+            speaker.said().add(text + "." + i);
+            receipts.add(speaker.room().publish(text + "." + i));
+        }
+        for (CompletableFuture<Receipt> receipt : receipts) {
+            assertThat(receipt.get(PeerWorkload.LIMIT.toSeconds(), TimeUnit.SECONDS)
+                            .isStored())
+                    .isTrue();
+        }
+        return true;
+    }
+
+    @Override
+    public String judge(UnibusClient latecomer) {
+        RoomId room = speakers.get(0).room().id();
+        List<String> stored = new ArrayList<>();
+        try (MessageHistory history = latecomer.room(room).history(From.beginning())) {
+            history.forEach(message -> stored.add(message.text()));
+        }
+        assertThat(RawHistory.messageIds(latecomer.controlPlane(), room)).doesNotHaveDuplicates();
+        for (Speaker speaker : speakers) {
+            assertThat(stored.stream()
+                            .filter(Set.copyOf(speaker.said())::contains)
+                            .toList())
+                    .as("the stored messages of one peer")
+                    .isEqualTo(List.copyOf(speaker.said()));
+            Await.until(
+                    "all messages to be heard",
+                    PeerWorkload.LIMIT,
+                    () -> speaker.heard().size() >= stored.size());
+            assertThat(List.copyOf(speaker.heard()))
+                    .as("the messages that one peer heard")
+                    .isEqualTo(stored);
+        }
+        return stored.size() + " messages";
+    }
+}

@@ -1,0 +1,17 @@
+package io.unibus.cluster;
+
+import io.unibus.client.UnibusClient;
+
+/** One kind of work that the peers of a {@link PeerWorkload} do during faults, with the check of its promises. Thread-safe. */
+interface PeerTraffic {
+    /**
+     * Does one piece of work as a peer, and returns whether it succeeded. Each peer calls it from one thread.
+     *
+     * @param peer the index of the peer
+     * @param text a content that no other piece has
+     */
+    boolean attempt(int peer, String text) throws Exception;
+
+    /** Fails if a promise was broken, and returns the counts in words. The work has stopped, and the cluster is at rest. */
+    String judge(UnibusClient latecomer);
+}
