@@ -77,7 +77,7 @@ public final class Profile {
         }
         return cause instanceof NoSuchFileException
                 ? new IdentityException("there is no profile " + file
-                        + ": `unibus join STRING` makes one from an invitation, `unibus profile list` shows those here")
+                        + ": `unibus join` makes one from an invitation, `unibus profile list` shows those here")
                 : new IdentityException("cannot use the profile " + file + ": " + reason(cause), cause);
     }
 

@@ -70,7 +70,7 @@ import picocli.CommandLine.Option;
             "  unibus demo",
             "  unibus node",
             "  unibus invite --name alice --admin",
-            "  unibus join STRING",
+            "  unibus join",
             "  unibus room create team.chat",
             "  unibus invite team.chat --name bob",
             "  unibus send team.chat Hello",

@@ -76,7 +76,7 @@ public final class PeerOptions {
         if (!hasIdentity() || choice.isGiven("--identity")) {
             throw new CommandLine.ParameterException(
                     command.commandLine(),
-                    "an identity is missing: run `unibus join STRING` with an invitation, or give --profile NAME or"
+                    "an identity is missing: run `unibus join` with an invitation, or give --profile NAME or"
                             + " --identity FILE");
         }
         Profile loaded = Profile.load(profile.file());

@@ -68,7 +68,7 @@ public final class ProfileCommand extends BaseCommand {
                 tell(
                         spec.commandLine(),
                         "there is no profile in " + Profile.directory()
-                                + ": `unibus join STRING` makes one from an invitation");
+                                + ": `unibus join` makes one from an invitation");
             }
         }
 
