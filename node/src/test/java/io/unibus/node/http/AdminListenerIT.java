@@ -115,6 +115,21 @@ final class AdminListenerIT {
     }
 
     @Test
+    void commandWithTheUrlOfItsOwnNodeFindsTheAdminListener() {
+        CommandRun run = CommandRun.of("status --url " + node.http() + " --data-dir " + data);
+
+        assertThat(run.exitCode()).as(run.err()).isZero();
+    }
+
+    @Test
+    void peerOnTheHostPassesOnThePublicPort() {
+        CommandRun run = CommandRun.of(
+                "invite --name dave --identity " + directory.resolve("admin.seed") + " --data-dir " + data);
+
+        assertThat(run.err()).contains(node.http().toString()).doesNotContain(adminListener.toString());
+    }
+
+    @Test
     void checkOnTheHostNeedsNoIdentity() {
         assertThat(CommandRun.of("check --data-dir " + data).out()).contains("users=2");
     }

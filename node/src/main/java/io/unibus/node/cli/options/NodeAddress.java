@@ -1,5 +1,6 @@
 package io.unibus.node.cli.options;
 
+import io.unibus.client.internal.token.BusAddress;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.tls.PinnedTrust;
 import io.unibus.node.tls.TrustedCa;
@@ -25,6 +26,14 @@ public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust, Li
     /** Returns {@link #url} and {@link #others}. */
     public List<URI> urls() {
         return Stream.concat(Stream.of(url), others.stream()).toList();
+    }
+
+    /**
+     * Returns the address for a peer: the main listener, if that is on loopback. A peer outlives restarts and passes its URL
+     * on in invitations, whereas the port of the admin listener can change at each start.
+     */
+    NodeAddress forPeer() {
+        return BusAddress.isLoopback(publicUrl) ? new NodeAddress(publicUrl, publicUrl, trust, others) : this;
     }
 
     /** @throws io.unibus.node.host.FatalException when the authority cannot be read */

@@ -2,6 +2,7 @@ package io.unibus.node.cli.options;
 
 import io.unibus.client.Profile;
 import io.unibus.client.internal.http.AuthorityFile;
+import io.unibus.client.internal.token.BusAddress;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
@@ -61,7 +62,7 @@ public final class NodeChoice {
         refuseBoth("--url", "--data-dir", "the node to ask");
         URI named = isGiven("--data-dir") ? null : namedUrl();
         if (named != null) {
-            return announce(NodeAddress.of(named, ca), "");
+            return announce(addressOf(named), "");
         }
         Path directory = directory();
         Optional<DataDirectory.RunningNode> running = DataDirectory.findRunning(directory);
@@ -97,7 +98,7 @@ public final class NodeChoice {
     /** Returns the address like {@link #address}, but ignores {@code --data-dir} beside {@code --url}. */
     public NodeAddress addressPreferringUrl() {
         URI named = url;
-        return named != null ? announce(NodeAddress.of(named, ca), "") : address();
+        return named != null ? announce(addressOf(named), "") : address();
     }
 
     /**
@@ -131,6 +132,24 @@ public final class NodeChoice {
                             + " --profile or --identity");
         }
         return address();
+    }
+
+    /** Returns the address for a URL; for the loopback URL of the node in the data directory, with its admin listener. */
+    private NodeAddress addressOf(URI named) {
+        NodeAddress given = NodeAddress.of(named, ca);
+        if (!BusAddress.isLoopback(named)) {
+            return given;
+        }
+        String base = named.toString().replaceFirst("/$", "").replace("//localhost:", "//127.0.0.1:");
+        try {
+            return DataDirectory.findRunning(directory())
+                    .filter(node -> node.http().equals(base))
+                    .flatMap(DataDirectory.RunningNode::admin)
+                    .map(admin -> new NodeAddress(URI.create(admin), named, given.trust()))
+                    .orElse(given);
+        } catch (FatalException e) { // a URL needs no usable data directory
+            return given;
+        }
     }
 
     /** Returns the URL of the option, or else of UNIBUS_URL, which is not read before it is needed. */

@@ -71,7 +71,11 @@ public final class PeerOptions {
         if (seed.isPresent() && !profile.isGiven()) {
             Path state = nonEmpty(stateDirectory).orElseGet(() -> StateDirectory.pathBeside(seed.get()));
             return new Peer(
-                    Identity.load(seed.get()), Optional.empty(), choice.address(), () -> state, transport::applyTo);
+                    Identity.load(seed.get()),
+                    Optional.empty(),
+                    choice.address().forPeer(),
+                    () -> state,
+                    transport::applyTo);
         }
         if (!hasIdentity() || choice.isGiven("--identity")) {
             throw new CommandLine.ParameterException(
@@ -85,7 +89,7 @@ public final class PeerOptions {
         return new Peer(
                 loaded.identity(),
                 Optional.of(loaded),
-                choice.addressFor(loaded, profile),
+                choice.addressFor(loaded, profile).forPeer(),
                 () -> state.orElseGet(loaded::stateDirectory),
                 transport::applyTo);
     }
