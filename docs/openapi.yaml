@@ -20,7 +20,7 @@ info:
     has, and a value that is not a whole number from 1 on with 400 `http-400`.
 
     **Limits.** The head of a request has at most 16 KiB, 64 fields and 32 parameters (400 `http-400`) and arrives within 10 s,
-    otherwise the connection is closed without an answer. A body has at most 1 MiB (413 `body-too-large`) and arrives within 10 s (408
+    otherwise the connection is closed without an answer. A body has at most 1 MiB (413 `body-too-large`) and each 128 KiB of it arrive within 10 s (408
     `request-timeout`); after either the connection is closed. JSON nests at most 6 levels deep and has at most
     20,000 values, more than any request needs (400 `malformed-json`). These limits apply to every route, also to those without a
     body, and so does 415 `content-coded` for a body with a `Content-Encoding`.
@@ -2417,7 +2417,7 @@ components:
               - $ref: "#/components/schemas/Problem"
               - properties: { code: { enum: [link-does-not-match] } }
     BodyTooSlow:
-      description: The body did not arrive within 10 s. The connection is closed. `request-timeout`.
+      description: The body, or its next 128 KiB, did not arrive within 10 s. The connection is closed. `request-timeout`.
       content:
         application/problem+json:
           schema:

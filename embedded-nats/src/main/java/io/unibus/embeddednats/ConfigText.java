@@ -45,6 +45,10 @@ final class ConfigText {
         }
         config.maxPayload().ifPresent(bytes -> out.line("max_payload: " + bytes));
         config.maxSubscriptions().ifPresent(limit -> out.line("max_subscriptions: " + limit));
+        // By default a client is dropped unless it takes all that waits for it within 10 s. With "retry" it stays
+        // while it takes anything. A write with TLS cannot be retried, so there only the longer deadline helps.
+        out.value("write_deadline", "60s");
+        out.value("write_timeout", "retry");
         // The shortest that the server accepts. The supervisor waits less, then sends SIGTERM.
         out.value("lame_duck_duration", "30s");
         out.value("lame_duck_grace_period", "100ms");
