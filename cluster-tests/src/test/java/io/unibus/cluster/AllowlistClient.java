@@ -20,7 +20,6 @@ import java.util.function.BooleanSupplier;
  * its revocation. Used by one thread.
  */
 final class AllowlistClient implements Runnable {
-    private static final Duration PAUSE = Duration.ofMillis(25);
     private static final int ROUNDS_BEFORE = 8;
 
     private final ClusterClient admin;
@@ -28,6 +27,7 @@ final class AllowlistClient implements Runnable {
     private final UserLedger users;
     private final History history;
     private final Duration askAfterwards;
+    private final Duration pause;
     private final Random random;
     private final BooleanSupplier goesOn;
 
@@ -38,6 +38,7 @@ final class AllowlistClient implements Runnable {
             UserLedger users,
             History history,
             Duration askAfterwards,
+            Duration pause,
             Random random,
             BooleanSupplier goesOn) {
         this.admin = admin;
@@ -45,6 +46,7 @@ final class AllowlistClient implements Runnable {
         this.users = users;
         this.history = history;
         this.askAfterwards = askAfterwards;
+        this.pause = pause;
         this.random = random;
         this.goesOn = goesOn;
     }
@@ -65,7 +67,7 @@ final class AllowlistClient implements Runnable {
                     }
                 }
             }
-            Await.pause(PAUSE);
+            Await.pause(pause);
         }
     }
 
@@ -103,7 +105,7 @@ final class AllowlistClient implements Runnable {
             } catch (OutcomeUnknownException | UnreachableException e) {
                 // once more
             }
-            Await.pause(PAUSE);
+            Await.pause(pause);
         }
         return false;
     }
@@ -123,6 +125,6 @@ final class AllowlistClient implements Runnable {
                 // in the history too
             }
         }
-        Await.pause(PAUSE);
+        Await.pause(pause);
     }
 }

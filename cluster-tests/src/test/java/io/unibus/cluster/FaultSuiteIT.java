@@ -23,6 +23,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class FaultSuiteIT {
     private static final int NODES = 3;
     private static final int CLIENTS = 3;
+    /** Leaves time on two processors for the peers and for nodes that start. */
+    private static final Duration PAUSE = Duration.ofMillis(300);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -34,7 +36,7 @@ final class FaultSuiteIT {
         FaultStage stage = FaultStage.start(scenario, NODES);
         Cluster cluster = stage.cluster();
         cluster.awaitReplicas(NODES);
-        try (Workload workload = Workload.on(cluster, CLIENTS, random);
+        try (Workload workload = Workload.on(cluster, CLIENTS, PAUSE, random);
                 PeerWorkload peers = new PeerWorkload(cluster, random)) {
             peers.begin();
             List<FaultKind> kinds = new ArrayList<>(stage.kinds());

@@ -31,7 +31,7 @@ final class PeerWorkload implements AutoCloseable {
     /** The time within which work must succeed while a majority of the nodes is healthy. */
     static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration PAUSE = Duration.ofMillis(400);
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(24), 256L << 20));
 

@@ -17,18 +17,13 @@ import org.jspecify.annotations.Nullable;
  * {@link #acknowledgements}.
  */
 final class SteadyWriter implements Runnable {
-    /**
-     * The pause after a failure without a room, so that a node that cannot answer is not asked for a thousand rooms.
-     */
-    private static final Duration PAUSE_AFTER_SILENCE = Duration.ofMillis(40);
-
-    private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(20);
     private static final int CHANGES_PER_ROOM = 60;
 
     private final int node;
     private final RoomWriter writer;
     private final Endpoint owner;
     private final Endpoint peer;
+    private final Duration pause;
     private final BooleanSupplier goesOn;
     private final MomentSeries acknowledgements = new MomentSeries();
     private @Nullable RoomId room;
@@ -40,11 +35,13 @@ final class SteadyWriter implements Runnable {
      * @param client a client that asks only that node, and repeats nothing
      * @param peer the endpoint that it invites and removes
      */
-    SteadyWriter(int node, ClusterClient client, RoomWriter writer, Endpoint peer, BooleanSupplier goesOn) {
+    SteadyWriter(
+            int node, ClusterClient client, RoomWriter writer, Endpoint peer, Duration pause, BooleanSupplier goesOn) {
         this.node = node;
         this.writer = writer;
         this.owner = client.caller();
         this.peer = peer;
+        this.pause = pause;
         this.goesOn = goesOn;
     }
 
@@ -62,10 +59,8 @@ final class SteadyWriter implements Runnable {
         while (goesOn.getAsBoolean()) {
             if (isAcknowledged()) {
                 acknowledgements.add(System.nanoTime());
-                Await.pause(Settings.pause());
-            } else {
-                Await.pause(room == null ? PAUSE_AFTER_SILENCE : PAUSE_AFTER_FAILURE);
             }
+            Await.pause(pause);
         }
     }
 

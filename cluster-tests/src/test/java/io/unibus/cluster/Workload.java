@@ -61,15 +61,20 @@ final class Workload implements AutoCloseable {
 
     /** Sets the clients to work on a cluster, which must be ready. */
     static Workload on(Cluster cluster, int clients, Random random) {
+        return on(cluster, clients, Settings.pause(), random);
+    }
+
+    /** Sets the clients to work, with another pause between their requests than the usual one. */
+    static Workload on(Cluster cluster, int clients, Duration pause, Random random) {
         Workload workload = new Workload(cluster, clients, random);
         cluster.addAdmin(workload.admin.endpoint());
-        workload.begin();
+        workload.begin(pause);
         return workload;
     }
 
-    private void begin() {
+    private void begin(Duration pause) {
         List<Endpoint> everyone = endpoints(crowd);
-        CrowdClient.Habits habits = new CrowdClient.Habits(60, 12, Settings.pause(), true);
+        CrowdClient.Habits habits = new CrowdClient.Habits(60, 12, pause, true);
         for (int i = 0; i < crowd.size(); i++) {
             ClusterClient client = client(crowd.get(i), 1 + i % cluster.size());
             workers.begin(new CrowdClient(client, everyone, rooms, habits, fresh(), this::goesOn));
@@ -80,6 +85,7 @@ final class Workload implements AutoCloseable {
                 users,
                 history,
                 Judge.REVOCATION_BOUND.plusSeconds(1),
+                pause.dividedBy(2),
                 fresh(),
                 this::goesOn));
         for (ClusterNode node : cluster.nodes()) {
@@ -87,7 +93,7 @@ final class Workload implements AutoCloseable {
             ClusterClient client = ClusterClient.ofOne(node, owner, history);
             RoomWriter writer = new RoomWriter(client, steadyRooms, fresh());
             Endpoint peer = steady.get(0).endpoint();
-            SteadyWriter steadyWriter = new SteadyWriter(node.number(), client, writer, peer, this::goesOn);
+            SteadyWriter steadyWriter = new SteadyWriter(node.number(), client, writer, peer, pause, this::goesOn);
             writers.add(steadyWriter);
             workers.begin(steadyWriter);
         }
