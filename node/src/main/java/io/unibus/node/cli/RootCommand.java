@@ -28,6 +28,7 @@ import io.unibus.node.cli.operator.CaCommand;
 import io.unibus.node.cli.operator.ClusterCommand;
 import io.unibus.node.cli.operator.ClusterKeyCommand;
 import io.unibus.node.cli.operator.FlagsCommand;
+import io.unibus.node.cli.operator.HostNode;
 import io.unibus.node.cli.operator.InitCommand;
 import io.unibus.node.cli.operator.MigrateCommand;
 import io.unibus.node.cli.operator.PeersCommand;
@@ -36,6 +37,7 @@ import io.unibus.node.cli.operator.StatusCommand;
 import io.unibus.node.cli.operator.UserCommand;
 import io.unibus.node.cli.options.ArgumentConverters;
 import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.options.LocalNode;
 import io.unibus.node.cli.peer.IdentityCommand;
 import io.unibus.node.cli.peer.ListenCommand;
 import io.unibus.node.cli.peer.ProfileCommand;
@@ -78,7 +80,7 @@ import picocli.CommandLine.Option;
             "Exit codes: 0 done, 1 refused or unexpected, 2 usage, 69 unavailable,",
             "70 broken, 75 try again, 78 configuration."
         })
-final class RootCommand extends BaseCommand {
+final class RootCommand extends BaseCommand implements LocalNode.Provider {
     private static final List<Class<?>> COMMANDS = List.of(
             ProfileCommand.class,
             InviteCommand.class,
@@ -119,6 +121,11 @@ final class RootCommand extends BaseCommand {
             versionHelp = true,
             description = "Print the version and exit; see also unibus version.")
     private boolean version;
+
+    @Override
+    public LocalNode localNode() {
+        return new HostNode();
+    }
 
     /** Returns the command line with all commands. */
     static CommandLine commandLine() {

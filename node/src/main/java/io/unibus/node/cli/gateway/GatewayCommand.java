@@ -13,7 +13,6 @@ import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.cli.options.PeerOptions;
 import io.unibus.node.cli.peer.RekeyOption;
 import io.unibus.node.cli.terminal.ExitHook;
-import io.unibus.node.config.ConfigurationException;
 import io.unibus.node.host.FatalException;
 import io.unibus.node.host.Version;
 import io.unibus.protocol.MalformedException;
@@ -100,7 +99,7 @@ public final class GatewayCommand extends BaseCommand {
     private UnibusClient connectForProgram(ClientListener listener) {
         try {
             return connect(listener);
-        } catch (ParameterException | FatalException | ConfigurationException | MalformedException e) {
+        } catch (ParameterException | FatalException | MalformedException e) {
             GatewayException coded = new GatewayException(
                     options.hasIdentity() ? "bad-options" : "no-identity", String.valueOf(e.getMessage()));
             coded.addSuppressed(e);

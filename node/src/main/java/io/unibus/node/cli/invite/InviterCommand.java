@@ -2,8 +2,8 @@ package io.unibus.node.cli.invite;
 
 import io.unibus.client.Rooms;
 import io.unibus.client.StateDirectory;
-import io.unibus.node.cli.operator.HostInvitations;
 import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.node.cli.options.LocalNode;
 import io.unibus.node.cli.options.NodeChoice;
 import io.unibus.node.cli.options.Peer;
 import io.unibus.node.cli.options.PeerOptions;
@@ -26,8 +26,8 @@ abstract class InviterCommand extends BaseCommand {
                 && (node.isGiven("--data-dir") || !options.hasIdentity());
     }
 
-    final HostInvitations host() {
-        return new HostInvitations(options.node(), spec.commandLine().getErr());
+    final LocalNode.Invitations host() {
+        return LocalNode.of(spec).invitations(options.node(), spec.commandLine().getErr());
     }
 
     /** Runs an action with the state directory of a peer open, and returns its result. */

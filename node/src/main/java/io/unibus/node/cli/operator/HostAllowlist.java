@@ -77,7 +77,7 @@ final class HostAllowlist implements Allowlist {
     @Override
     public User find(UserReference user) {
         return reading(users -> {
-            Endpoint endpoint = user.in(users);
+            Endpoint endpoint = user.among(users::usersNamed);
             return users.findUser(endpoint).orElseThrow(() -> refused(new Rejection.UserNotFound(endpoint)));
         });
     }
@@ -85,7 +85,7 @@ final class HostAllowlist implements Allowlist {
     @Override
     public User rename(UserReference user, Handle handle) {
         return onStore(false, store -> {
-            Endpoint endpoint = user.in(store);
+            Endpoint endpoint = user.among(store::usersNamed);
             AskedChange asked = AskedChange.ofUser(StoreChange.Kind.USER_CHANGED, endpoint, Optional.empty());
             return changeWithAudit(asked, () -> store.renameUser(endpoint, handle, now()));
         });
@@ -94,7 +94,7 @@ final class HostAllowlist implements Allowlist {
     @Override
     public User revoke(UserReference user) {
         return onStore(false, store -> {
-            Endpoint endpoint = user.in(store);
+            Endpoint endpoint = user.among(store::usersNamed);
             AskedChange asked = AskedChange.ofUser(StoreChange.Kind.USER_REVOKED, endpoint, Optional.empty());
             return changeWithAudit(asked, () -> store.revokeUser(endpoint, now()));
         });

@@ -10,6 +10,7 @@ import io.unibus.client.invitation.InvitationRequest;
 import io.unibus.client.invitation.InvitationString;
 import io.unibus.client.invitation.NewInvitation;
 import io.unibus.node.audit.AskedChange;
+import io.unibus.node.cli.options.LocalNode;
 import io.unibus.node.cli.options.NodeAddress;
 import io.unibus.node.cli.options.NodeChoice;
 import io.unibus.node.host.DataDirectory;
@@ -37,18 +38,18 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The invitations in the store of a node on this host. Those that the host makes lead to no room. */
-public final class HostInvitations {
+final class HostInvitations implements LocalNode.Invitations {
     private static final int PAGE = 1_000;
 
     private final NodeChoice choice;
     private final HostAllowlist store;
 
-    public HostInvitations(NodeChoice choice, PrintWriter err) {
+    HostInvitations(NodeChoice choice, PrintWriter err) {
         this.choice = choice;
         this.store = new HostAllowlist(choice, err);
     }
 
-    /** Makes a string. The node must run, since only then are its URLs and its certificate known. */
+    @Override
     public NewInvitation create(InvitationRequest request) {
         Path directory = choice.directory().toAbsolutePath().normalize();
         store.awaitNode(directory);
@@ -74,7 +75,7 @@ public final class HostInvitations {
     }
 
     private BusAddress addressOf(DataDirectory.RunningNode node, InvitationRequest request) {
-        NodeAddress own = NodeAddress.ofHost(node);
+        NodeAddress own = NodeAddress.ofHost(node.http(), node.admin(), node.certificates());
         List<X509Certificate> authorities =
                 request.urls().isEmpty() && request.authorities().isEmpty()
                         ? choice.authorities(Optional.empty(), own)
@@ -94,7 +95,7 @@ public final class HostInvitations {
                 .toList();
     }
 
-    /** Returns all invitations, in the order of their expiry. */
+    @Override
     public List<InvitationInfo> list() {
         return store.onStore(false, users -> {
             InvitationRegistry registry = registryOf(users);
@@ -112,6 +113,7 @@ public final class HostInvitations {
         });
     }
 
+    @Override
     public InvitationInfo revoke(InvitationId id) {
         return change(
                 AskedChange.ofInvitationEnd(id, InvitationStatus.REVOKED),

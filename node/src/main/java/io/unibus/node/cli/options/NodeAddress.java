@@ -1,7 +1,6 @@
 package io.unibus.node.cli.options;
 
 import io.unibus.client.internal.token.BusAddress;
-import io.unibus.node.host.DataDirectory;
 import io.unibus.node.tls.PinnedTrust;
 import io.unibus.node.tls.TrustedCa;
 import java.net.URI;
@@ -41,23 +40,19 @@ public record NodeAddress(URI url, URI publicUrl, Optional<SSLContext> trust, Li
         return new NodeAddress(url, url, ca.file().map(TrustedCa::contextOf));
     }
 
-    /** Returns the address of a node on this host, whose certificate is read from its data directory unless {@code --ca} is given. */
-    static NodeAddress of(DataDirectory.RunningNode node, CaOption ca) {
+    /** Returns this address with the trust of {@code --ca}, if that is given. */
+    NodeAddress trusting(CaOption ca) {
         return new NodeAddress(
-                URI.create(node.admin().orElse(node.http())),
-                URI.create(node.http()),
-                ca.file().map(TrustedCa::contextOf).or(() -> ownTrust(node)));
+                url, publicUrl, ca.file().map(TrustedCa::contextOf).or(() -> trust), others);
     }
 
-    /** Returns the address of a node on this host, with the trust in exactly its certificates. */
-    public static NodeAddress ofHost(DataDirectory.RunningNode node) {
-        return of(node, new CaOption());
+    /** Returns the address of a node on this host, with the trust in exactly the certificates that have these fingerprints. */
+    public static NodeAddress ofHost(String http, Optional<String> admin, List<String> fingerprints) {
+        return new NodeAddress(URI.create(admin.orElse(http)), URI.create(http), ownTrust(fingerprints));
     }
 
     /** Returns the trust in exactly the certificates of a node on this host; empty when the node has no TLS. */
-    static Optional<SSLContext> ownTrust(DataDirectory.RunningNode node) {
-        return node.certificates().isEmpty()
-                ? Optional.empty()
-                : Optional.of(PinnedTrust.contextOf(node.certificates()));
+    public static Optional<SSLContext> ownTrust(List<String> fingerprints) {
+        return fingerprints.isEmpty() ? Optional.empty() : Optional.of(PinnedTrust.contextOf(fingerprints));
     }
 }

@@ -3,7 +3,6 @@ package io.unibus.node.cli.options;
 import io.unibus.client.Profile;
 import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.client.internal.token.BusAddress;
-import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ExitCode;
 import io.unibus.node.host.FatalException;
 import io.unibus.node.tls.TrustedCa;
@@ -65,10 +64,10 @@ public final class NodeChoice {
             return announce(addressOf(named), "");
         }
         Path directory = directory();
-        Optional<DataDirectory.RunningNode> running = DataDirectory.findRunning(directory);
+        Optional<LocalNode.Running> running = LocalNode.of(command).findRunning(directory);
         if (running.isPresent()) {
             return announce(
-                    NodeAddress.of(running.get(), ca),
+                    running.get().address().trusting(ca),
                     ", the node in " + directory.toAbsolutePath().normalize() + " (store "
                             + running.get().store() + ")");
         }
@@ -81,7 +80,7 @@ public final class NodeChoice {
                     "this user may not read " + directory + ", where the node's address and certificate are: name the"
                             + " node with --url and, with TLS, its certificate with --ca (root gets that with `unibus ca`)");
         }
-        Optional<Long> holder = DataDirectory.findHolder(directory);
+        Optional<Long> holder = LocalNode.of(command).findHolder(directory);
         if (holder.isPresent()) {
             throw new FatalException(
                     ExitCode.TRY_AGAIN,
@@ -142,10 +141,12 @@ public final class NodeChoice {
         }
         String base = named.toString().replaceFirst("/$", "").replace("//localhost:", "//127.0.0.1:");
         try {
-            return DataDirectory.findRunning(directory())
-                    .filter(node -> node.http().equals(base))
-                    .flatMap(DataDirectory.RunningNode::admin)
-                    .map(admin -> new NodeAddress(URI.create(admin), named, given.trust()))
+            return LocalNode.of(command)
+                    .findRunning(directory())
+                    .map(LocalNode.Running::address)
+                    .filter(own -> own.publicUrl().toString().equals(base)
+                            && !own.url().equals(own.publicUrl()))
+                    .map(own -> new NodeAddress(own.url(), named, given.trust()))
                     .orElse(given);
         } catch (FatalException e) { // a URL needs no usable data directory
             return given;

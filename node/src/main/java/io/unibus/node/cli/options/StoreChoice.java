@@ -214,6 +214,6 @@ public final class StoreChoice {
 
     /** Logs in to the bus of a node on this host, whose data directory names the key and the certificates. */
     public static ControlAccount logIn(DataDirectory.RunningNode node) {
-        return ControlAccount.logInTrusting(node.nats(), node.clusterKey(), NodeAddress.ownTrust(node));
+        return ControlAccount.logInTrusting(node.nats(), node.clusterKey(), NodeAddress.ownTrust(node.certificates()));
     }
 }

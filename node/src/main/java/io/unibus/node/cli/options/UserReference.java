@@ -5,7 +5,6 @@ import io.unibus.node.host.FatalException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
-import io.unibus.store.UserLookup;
 import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -39,11 +38,6 @@ public final class UserReference {
 
     public static boolean isKey(String text) {
         return KEY.matcher(text.strip()).matches();
-    }
-
-    /** @throws FatalException when no user has the handle, or several have it */
-    public Endpoint in(UserLookup store) {
-        return among(store::usersNamed);
     }
 
     /** @throws FatalException when no user has the handle, or several have it */

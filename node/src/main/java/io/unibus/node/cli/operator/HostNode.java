@@ -1,0 +1,29 @@
+package io.unibus.node.cli.operator;
+
+import io.unibus.node.cli.options.LocalNode;
+import io.unibus.node.cli.options.NodeAddress;
+import io.unibus.node.cli.options.NodeChoice;
+import io.unibus.node.host.DataDirectory;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Finds the node of this host by the files in its data directory. */
+public final class HostNode implements LocalNode {
+    @Override
+    public Optional<Running> findRunning(Path dataDir) {
+        return DataDirectory.findRunning(dataDir)
+                .map(node ->
+                        new Running(NodeAddress.ofHost(node.http(), node.admin(), node.certificates()), node.store()));
+    }
+
+    @Override
+    public Optional<Long> findHolder(Path dataDir) {
+        return DataDirectory.findHolder(dataDir);
+    }
+
+    @Override
+    public Invitations invitations(NodeChoice choice, PrintWriter err) {
+        return new HostInvitations(choice, err);
+    }
+}
