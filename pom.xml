@@ -25,7 +25,9 @@
     <module>client</module>
     <module>gateway</module>
     <module>mcp</module>
+    <module>cli</module>
     <module>node</module>
+    <module>peer-tests</module>
     <module>packaging</module>
     <module>cluster-tests</module>
     <module>benchmarks</module>
@@ -94,6 +96,11 @@
       <dependency>
         <groupId>io.unibus</groupId>
         <artifactId>unibus-mcp</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.unibus</groupId>
+        <artifactId>unibus-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -30,11 +30,7 @@
     </dependency>
     <dependency>
       <groupId>io.unibus</groupId>
-      <artifactId>unibus-gateway</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.unibus</groupId>
-      <artifactId>unibus-mcp</artifactId>
+      <artifactId>unibus-cli</artifactId>
     </dependency>
     <dependency>
       <groupId>io.unibus</groupId>
@@ -127,17 +123,21 @@
           <include>feature_flags.json</include>
         </includes>
       </resource>
-      <resource>
-        <directory>src/main/version</directory>
-        <targetPath>io/unibus/node/host</targetPath>
-        <filtering>true</filtering>
-      </resource>
-      <resource>
-        <directory>${project.build.directory}/commit</directory>
-        <targetPath>io/unibus/node/host</targetPath>
-      </resource>
     </resources>
     <plugins>
+      <!-- The tests of peers also run nodes and commands in their own process. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-node</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -225,17 +225,6 @@
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
-          <execution>
-            <id>commit</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.basedir}/../dev/print-commit</executable>
-              <outputFile>${project.build.directory}/commit/commit.txt</outputFile>
-            </configuration>
-          </execution>
           <execution>
             <!-- After the shade plugin, which comes before in this file. -->
             <id>upgrade-classes</id>

@@ -4,6 +4,7 @@ import dagger.Module;
 import dagger.Provides;
 import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.snapshot.NodeSnapshots;
 import java.time.InstantSource;
 import java.util.Optional;
 import javax.inject.Singleton;

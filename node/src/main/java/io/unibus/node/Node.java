@@ -1,5 +1,8 @@
 package io.unibus.node;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.program.Version;
 import io.unibus.embeddednats.ServerState;
 import io.unibus.node.activity.ActivityRecorder;
 import io.unibus.node.audit.AuditLog;
@@ -10,12 +13,10 @@ import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.DirectoryWatch;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.host.ServiceManager;
-import io.unibus.node.host.Version;
 import io.unibus.node.http.HttpServer;
+import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.User;
 import io.unibus.store.Store;

@@ -8,6 +8,7 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.history.HistorySubjects;
 import io.unibus.node.history.RoomHistories;
+import io.unibus.node.storage.NodeStore;
 import io.unibus.store.Store;
 import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.jetstream.JetStreamStoreOptions;

@@ -3,9 +3,9 @@ package io.unibus.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.node.cli.CommandRun;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

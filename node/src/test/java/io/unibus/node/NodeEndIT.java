@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,7 @@ import io.unibus.client.Identity;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
+import io.unibus.node.storage.NodeStore;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;

@@ -1,6 +1,8 @@
 package io.unibus.node.bus;
 
 import io.nats.client.Connection;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.embeddednats.InstalledBinary;
 import io.unibus.embeddednats.LogLine;
@@ -35,8 +37,6 @@ import io.unibus.node.config.StoreKind;
 import io.unibus.node.config.TlsMode;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.Endpoint;
 import io.unibus.store.Store;

@@ -1,8 +1,8 @@
 package io.unibus.node.bus;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.NatsServerException;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import java.io.IOException;
 
 /** Turns the failures of the bus's start into advice for the operator, with an exit code. */

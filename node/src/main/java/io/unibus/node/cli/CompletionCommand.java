@@ -1,6 +1,6 @@
 package io.unibus.node.cli;
 
-import io.unibus.node.cli.options.BaseCommand;
+import io.unibus.cli.options.BaseCommand;
 import java.util.Arrays;
 import picocli.AutoComplete;
 import picocli.CommandLine;

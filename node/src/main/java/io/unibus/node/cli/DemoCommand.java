@@ -1,11 +1,11 @@
 package io.unibus.node.cli;
 
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.node.NodeLogging;
-import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.terminal.InterruptibleWork;
-import io.unibus.node.cli.terminal.TerminalProbe;
+import io.unibus.node.cli.snapshot.InterruptibleWork;
 import io.unibus.node.demo.DemoScript;
-import io.unibus.node.host.ExitCode;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -1,9 +1,9 @@
 package io.unibus.node.cli;
 
+import io.unibus.cli.options.PathEncoding;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.terminal.StandardOutput;
 import io.unibus.node.NodeLogging;
-import io.unibus.node.cli.options.PathEncoding;
-import io.unibus.node.cli.terminal.StandardOutput;
-import io.unibus.node.host.ExitCode;
 import io.unibus.protocol.JavaCrypto;
 
 /** The program's entry point. */

@@ -1,6 +1,6 @@
 package io.unibus.node.cli;
 
-import io.unibus.node.host.Version;
+import io.unibus.cli.program.Version;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

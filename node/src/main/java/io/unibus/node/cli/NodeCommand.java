@@ -1,8 +1,8 @@
 package io.unibus.node.cli;
 
+import io.unibus.cli.options.BaseCommand;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
-import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;

@@ -1,12 +1,12 @@
 package io.unibus.node.cli;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.ExitWaits;
+import io.unibus.cli.terminal.ProcessSignals;
+import io.unibus.cli.terminal.StandardOutput;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
-import io.unibus.node.cli.terminal.ExitWaits;
-import io.unibus.node.cli.terminal.ProcessSignals;
-import io.unibus.node.cli.terminal.StandardOutput;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,9 +1,9 @@
 package io.unibus.node.cli;
 
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.program.Version;
 import io.unibus.embeddednats.NatsBinary;
-import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.options.JsonOption;
-import io.unibus.node.host.Version;
 import io.unibus.protocol.JsonWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,5 +1,6 @@
 package io.unibus.node.config;
 
+import io.unibus.cli.value.ByteSize;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.host.HostNames;

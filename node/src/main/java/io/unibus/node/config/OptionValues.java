@@ -1,5 +1,6 @@
 package io.unibus.node.config;
 
+import io.unibus.cli.value.GivenPath;
 import io.unibus.client.internal.text.SavedText;
 import io.unibus.client.internal.text.Setting;
 import io.unibus.client.internal.text.SettingLines;

@@ -2,6 +2,8 @@ package io.unibus.node.demo;
 
 import static io.unibus.node.demo.StepFailedException.require;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientException;
 import io.unibus.client.Identity;
@@ -10,8 +12,6 @@ import io.unibus.client.RoomForgedException;
 import io.unibus.client.RoomMessage;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.VerifiedChain;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import io.unibus.node.host.ScratchDirectory;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.FrameHeader;

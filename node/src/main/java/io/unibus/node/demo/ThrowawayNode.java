@@ -1,15 +1,15 @@
 package io.unibus.node.demo;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.Identity;
 import io.unibus.node.Node;
-import io.unibus.node.NodeStore;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.host.DataDirectory;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
+import io.unibus.node.storage.NodeStore;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;

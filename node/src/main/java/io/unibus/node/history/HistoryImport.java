@@ -1,7 +1,7 @@
 package io.unibus.node.history;
 
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;

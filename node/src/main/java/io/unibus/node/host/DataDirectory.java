@@ -1,5 +1,7 @@
 package io.unibus.node.host;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.embeddednats.ProcessIdentity;

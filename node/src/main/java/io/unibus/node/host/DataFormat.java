@@ -1,5 +1,7 @@
 package io.unibus.node.host;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.protocol.StoredFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-/** The host of a node: data directory with its lock, host names, version, exit codes and worker threads. */
+/** The host of a node: data directory with its lock, host names and worker threads. */
 @NullMarked
 package io.unibus.node.host;
 

@@ -1,10 +1,10 @@
 package io.unibus.node.tls;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.SecretFile;
 import io.unibus.node.config.TlsConfig;
 import io.unibus.node.host.DataDirectory;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;

@@ -1,6 +1,6 @@
 package io.unibus.node.tls;
 
-import io.unibus.node.host.FatalException;
+import io.unibus.cli.program.FatalException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,9 +1,10 @@
 package io.unibus.node.tls;
 
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.trust.PinnedTrust;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.TlsMode;
 import io.unibus.node.host.DaemonWorker;
-import io.unibus.node.host.FatalException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;

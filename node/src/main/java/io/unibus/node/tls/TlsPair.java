@@ -1,5 +1,6 @@
 package io.unibus.node.tls;
 
+import io.unibus.cli.trust.PinnedTrust;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -102,15 +103,7 @@ public final class TlsPair {
 
     /** Returns the SHA-256 fingerprint of the node's certificate, as 64 hexadecimal digits. */
     public String fingerprint() {
-        return fingerprint(leaf());
-    }
-
-    static String fingerprint(X509Certificate certificate) {
-        try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(encoded(certificate)));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return PinnedTrust.fingerprint(leaf());
     }
 
     private static byte[] encoded(X509Certificate certificate) {

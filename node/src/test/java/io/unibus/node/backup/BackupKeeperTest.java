@@ -2,9 +2,9 @@ package io.unibus.node.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.node.NodeStore;
-import io.unibus.node.SnapshotStores;
 import io.unibus.node.config.BackupConfig;
+import io.unibus.node.snapshot.SnapshotStores;
+import io.unibus.node.storage.NodeStore;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;

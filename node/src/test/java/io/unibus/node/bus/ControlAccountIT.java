@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.Connection;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

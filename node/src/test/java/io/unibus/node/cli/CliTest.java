@@ -3,8 +3,8 @@ package io.unibus.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.unibus.cli.program.Version;
 import io.unibus.embeddednats.NatsBinary;
-import io.unibus.node.host.Version;
 import io.unibus.protocol.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;

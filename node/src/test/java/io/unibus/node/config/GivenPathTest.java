@@ -2,7 +2,7 @@ package io.unibus.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.node.cli.options.ArgumentConverters;
+import io.unibus.cli.options.ArgumentConverters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

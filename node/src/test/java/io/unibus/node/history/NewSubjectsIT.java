@@ -2,7 +2,7 @@ package io.unibus.node.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.node.HistoryAccount;
+import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import java.nio.file.Path;

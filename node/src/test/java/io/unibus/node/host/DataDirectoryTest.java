@@ -3,6 +3,8 @@ package io.unibus.node.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.SecretFile;
 import java.io.IOException;
 import java.nio.file.Files;

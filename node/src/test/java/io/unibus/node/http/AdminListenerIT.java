@@ -3,13 +3,13 @@ package io.unibus.node.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.host.DataDirectory;
-import io.unibus.node.host.FatalException;
 import io.unibus.protocol.UserRole;
 import java.io.IOException;
 import java.net.URI;

@@ -4,6 +4,8 @@ import static io.unibus.node.http.Peers.ADMIN;
 import static io.unibus.node.http.Peers.identityOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.cli.program.Version;
+import io.unibus.cli.trust.TrustedCa;
 import io.unibus.client.Identity;
 import io.unibus.client.StatusClient;
 import io.unibus.client.UnibusClient;
@@ -14,9 +16,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.node.control.InvitationKey;
 import io.unibus.node.control.MemoryStore;
 import io.unibus.node.control.SignedRoom;
-import io.unibus.node.host.Version;
 import io.unibus.node.http.transport.HttpLimits;
-import io.unibus.node.tls.TrustedCa;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;

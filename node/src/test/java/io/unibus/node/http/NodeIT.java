@@ -9,7 +9,6 @@ import static io.unibus.node.http.Peers.identityOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.node.Node;
-import io.unibus.node.NodeStore;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
@@ -17,6 +16,7 @@ import io.unibus.node.control.SignedRoom;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Route;
 import io.unibus.node.http.exchange.RouteMatcher;
+import io.unibus.node.storage.NodeStore;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.JsonObject;

@@ -6,6 +6,7 @@ import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.unibus.cli.trust.PinnedTrust;
 import io.unibus.embeddednats.ClientTls;
 import io.unibus.embeddednats.NatsAccount;
 import io.unibus.embeddednats.NatsBinary;

@@ -1,10 +1,10 @@
 package io.unibus.node.bus.keys;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.SecretFile;
 import io.unibus.client.internal.text.SavedText;
 import io.unibus.node.host.DataDirectory;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import io.unibus.protocol.StoredFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;

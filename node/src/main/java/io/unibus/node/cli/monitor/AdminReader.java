@@ -1,9 +1,9 @@
 package io.unibus.node.cli.monitor;
 
+import io.unibus.cli.options.Peer;
 import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.ProblemException;
-import io.unibus.node.cli.options.Peer;
 import io.unibus.protocol.JsonObject;
 import java.net.URI;
 import java.util.ArrayList;

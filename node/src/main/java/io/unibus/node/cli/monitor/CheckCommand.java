@@ -1,18 +1,18 @@
 package io.unibus.node.cli.monitor;
 
+import io.unibus.cli.options.AdminOptions;
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.NodeAddress;
+import io.unibus.cli.options.Peer;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.StatusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.token.TokenText;
 import io.unibus.node.cli.monitor.CheckResult.State;
-import io.unibus.node.cli.options.AdminOptions;
-import io.unibus.node.cli.options.ArgumentConverters;
-import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.options.NodeAddress;
-import io.unibus.node.cli.options.Peer;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.unibus.node.cli.monitor;
 
-import io.unibus.node.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.PrintableText;
 import io.unibus.protocol.JsonObject;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,16 +1,16 @@
 package io.unibus.node.cli.monitor;
 
+import io.unibus.cli.gateway.DesktopBrowser;
+import io.unibus.cli.gateway.LoopbackListener;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.Peer;
+import io.unibus.cli.options.PeerOptions;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.ProblemException;
 import io.unibus.gateway.loopback.LoopbackAddress;
 import io.unibus.gateway.loopback.LoopbackServer;
 import io.unibus.gateway.loopback.OneTimeLink;
-import io.unibus.node.cli.gateway.DesktopBrowser;
-import io.unibus.node.cli.gateway.LoopbackListener;
-import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.options.Peer;
-import io.unibus.node.cli.options.PeerOptions;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;

@@ -1,12 +1,12 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.node.bus.keys.ClusterAuthority;
 import io.unibus.node.bus.keys.ClusterKey;
-import io.unibus.node.cli.options.ArgumentConverters;
-import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.host.DataDirectory;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.options.PeerCommand;
+import io.unibus.cli.terminal.ConfirmationPrompt;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
-import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.options.JsonOption;
-import io.unibus.node.cli.options.PeerCommand;
-import io.unibus.node.cli.terminal.ConfirmationPrompt;
 import io.unibus.protocol.JsonObject;
 import java.time.Duration;
 import picocli.CommandLine.Command;

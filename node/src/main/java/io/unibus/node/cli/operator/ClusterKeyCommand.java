@@ -1,7 +1,7 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.BaseCommand;
 import io.unibus.node.bus.keys.ClusterKey;
-import io.unibus.node.cli.options.BaseCommand;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import picocli.CommandLine.Command;

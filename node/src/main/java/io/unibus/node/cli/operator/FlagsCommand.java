@@ -1,15 +1,15 @@
 package io.unibus.node.cli.operator;
 
-import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.options.JsonOption;
-import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.terminal.TextTable;
 import io.unibus.node.config.FeatureFlag;
 import io.unibus.node.config.FeatureFlags;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
-import io.unibus.node.host.ExitCode;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.unibus.node.cli.operator;
 
-import io.unibus.node.cli.terminal.PrintableText;
-import io.unibus.node.cli.terminal.TextTable;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TextTable;
 import io.unibus.protocol.JsonObject;
 import java.io.PrintWriter;
 import java.util.List;

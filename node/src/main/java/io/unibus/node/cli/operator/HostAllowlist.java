@@ -1,16 +1,16 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.NodeChoice;
+import io.unibus.cli.options.UserReference;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.HostUser;
-import io.unibus.node.NodeStore;
 import io.unibus.node.audit.AskedChange;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.bus.ControlAccount;
-import io.unibus.node.cli.options.NodeChoice;
-import io.unibus.node.cli.options.StoreChoice;
-import io.unibus.node.cli.options.UserReference;
+import io.unibus.node.cli.snapshot.StoreChoice;
 import io.unibus.node.host.DataDirectory;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
+import io.unibus.node.storage.NodeStore;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;

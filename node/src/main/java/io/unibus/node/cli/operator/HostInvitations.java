@@ -1,5 +1,10 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.LocalNode;
+import io.unibus.cli.options.NodeAddress;
+import io.unibus.cli.options.NodeChoice;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.StatusClient;
 import io.unibus.client.internal.invitation.InvitationStates;
 import io.unibus.client.internal.token.BusAddress;
@@ -10,12 +15,7 @@ import io.unibus.client.invitation.InvitationRequest;
 import io.unibus.client.invitation.InvitationString;
 import io.unibus.client.invitation.NewInvitation;
 import io.unibus.node.audit.AskedChange;
-import io.unibus.node.cli.options.LocalNode;
-import io.unibus.node.cli.options.NodeAddress;
-import io.unibus.node.cli.options.NodeChoice;
 import io.unibus.node.host.DataDirectory;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.invitation.InvitationId;
 import io.unibus.protocol.invitation.InvitationStatus;

@@ -1,8 +1,8 @@
 package io.unibus.node.cli.operator;
 
-import io.unibus.node.cli.options.LocalNode;
-import io.unibus.node.cli.options.NodeAddress;
-import io.unibus.node.cli.options.NodeChoice;
+import io.unibus.cli.options.LocalNode;
+import io.unibus.cli.options.NodeAddress;
+import io.unibus.cli.options.NodeChoice;
 import io.unibus.node.host.DataDirectory;
 import java.io.PrintWriter;
 import java.nio.file.Path;

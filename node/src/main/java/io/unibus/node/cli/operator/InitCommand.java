@@ -1,13 +1,13 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.bus.keys.ClusterKey;
-import io.unibus.node.cli.options.BaseCommand;
 import io.unibus.node.config.NodeConfigLoader;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,14 +1,14 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.AdminOptions;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.NodeAddress;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TableWidth;
+import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.StatusClient;
-import io.unibus.node.cli.options.AdminOptions;
-import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.options.NodeAddress;
-import io.unibus.node.cli.terminal.PrintableText;
-import io.unibus.node.cli.terminal.TableWidth;
-import io.unibus.node.cli.terminal.TextTable;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import java.net.URLEncoder;

@@ -1,7 +1,7 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.UserReference;
 import io.unibus.client.ControlPlaneClient;
-import io.unibus.node.cli.options.UserReference;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;

@@ -1,10 +1,10 @@
 package io.unibus.node.cli.operator;
 
 import io.unibus.bootstrap.PeerId;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.ClientException;
-import io.unibus.node.cli.terminal.PrintableText;
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import java.time.Duration;

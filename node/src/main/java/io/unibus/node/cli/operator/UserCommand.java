@@ -1,16 +1,16 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.AdminOptions;
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.options.Peer;
+import io.unibus.cli.options.UserReference;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TableWidth;
+import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ClientException;
-import io.unibus.node.cli.options.AdminOptions;
-import io.unibus.node.cli.options.ArgumentConverters;
-import io.unibus.node.cli.options.BaseCommand;
-import io.unibus.node.cli.options.JsonOption;
-import io.unibus.node.cli.options.Peer;
-import io.unibus.node.cli.options.UserReference;
-import io.unibus.node.cli.terminal.PrintableText;
-import io.unibus.node.cli.terminal.TableWidth;
-import io.unibus.node.cli.terminal.TextTable;
-import io.unibus.node.host.FatalException;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;

@@ -1,7 +1,7 @@
 package io.unibus.node.http.auth;
 
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,7 @@
 package io.unibus.node.http.routes;
 
 import io.undertow.util.StatusCodes;
+import io.unibus.cli.program.Version;
 import io.unibus.node.backup.BackupKeeper;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
@@ -10,7 +11,6 @@ import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.StopCheck;
 import io.unibus.node.health.StopVerdict;
 import io.unibus.node.host.NodeInfo;
-import io.unibus.node.host.Version;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.RouteRequest;

@@ -3,8 +3,8 @@ package io.unibus.node.bus.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.unibus.node.host.ExitCode;
-import io.unibus.node.host.FatalException;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,8 @@ package io.unibus.node.cli.monitor;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.cli.options.NodeAddress;
+import io.unibus.cli.options.Peer;
 import io.unibus.client.BrowserScript;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
@@ -11,8 +13,6 @@ import io.unibus.gateway.loopback.LoopbackServer;
 import io.unibus.gateway.loopback.OneTimeLink;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
-import io.unibus.node.cli.options.NodeAddress;
-import io.unibus.node.cli.options.Peer;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.bootstrap.PeerId;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.StatusClient;
-import io.unibus.node.host.FatalException;
 import io.unibus.protocol.JsonWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -1,0 +1,98 @@
+package io.unibus.cli.call;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.IncomingCall;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.protocol.frame.MessageType;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Gives calls and jobs to a backend, and tells the operator of those that fail. Thread-safe. */
+final class BackendHandler {
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final long FIRST_PAUSE_MILLIS = 100;
+    private static final long LONGEST_PAUSE_MILLIS = 5000;
+    /** A signal that goes to both may end the backend before this process has handled it. */
+    private static final long SIGNAL_LAG_MILLIS = 500;
+
+    private final ServiceBackend backend;
+    private final Consumer<String> operator;
+    private final Duration patience;
+    private final CountDownLatch stopping = new CountDownLatch(1);
+
+    BackendHandler(ServiceBackend backend, Consumer<String> operator) {
+        this(backend, operator, PATIENCE);
+    }
+
+    /** @param patience the time for which one attempt at a job waits for a backend that is down */
+    BackendHandler(ServiceBackend backend, Consumer<String> operator, Duration patience) {
+        this.backend = backend;
+        this.operator = operator;
+        this.patience = patience;
+    }
+
+    /** Leaves each job that fails from now on to its next attempt, since the stop may be the cause. */
+    void beginStop() {
+        stopping.countDown();
+    }
+
+    void answer(IncomingCall call) throws IOException, InterruptedException {
+        ServiceTask task = ServiceTask.of(call);
+        try {
+            backend.run(task, call.output());
+        } catch (BackendDownException e) {
+            tell(task, "has failed", e);
+            throw new CallException(CallException.FAILED, String.valueOf(e.getMessage()));
+        } catch (CallException e) {
+            tell(task, "has failed", e);
+            throw e;
+        }
+    }
+
+    void work(IncomingJob job) throws IOException, InterruptedException {
+        try {
+            job.reply(MessageType.BYTES, runWhenUp(job));
+        } catch (BackendDownException e) {
+            leave(job, e);
+        } catch (CallException e) {
+            if (!stopping.await(SIGNAL_LAG_MILLIS, TimeUnit.MILLISECONDS)) {
+                tell(ServiceTask.of(job), "has failed", e);
+                throw e;
+            }
+            leave(job, e);
+        }
+    }
+
+    /** Returns the result. Tries again while the backend is down, until the patience is over or the stop begins. */
+    private byte[] runWhenUp(IncomingJob job) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+            ServiceTask task = ServiceTask.of(job);
+            JobOutput result = new JobOutput();
+            try {
+                backend.run(task, result);
+                return result.bytes();
+            } catch (BackendDownException e) {
+                if (pause == FIRST_PAUSE_MILLIS) {
+                    tell(task, "waits for at most " + patience.toSeconds() + " s", e);
+                }
+                if (System.nanoTime() - start >= patience.toNanos() || stopping.await(pause, TimeUnit.MILLISECONDS)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void leave(IncomingJob job, Exception reason) {
+        job.giveUp();
+        tell(ServiceTask.of(job), "is left to its next attempt", reason);
+    }
+
+    private void tell(ServiceTask task, String fate, Exception reason) {
+        operator.accept(task.describe() + " " + fate + ": " + reason.getMessage()
+                + (reason.getCause() == null ? "" : ": " + reason.getCause()));
+    }
+}

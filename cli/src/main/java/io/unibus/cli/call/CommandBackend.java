@@ -1,0 +1,120 @@
+package io.unibus.cli.call;
+
+import io.unibus.client.CallException;
+import io.unibus.protocol.chain.MemberName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs one process for each task: the body is its input, and its output is the reply. The task ends when the process has exited
+ * and its output has ended.
+ */
+final class CommandBackend implements ServiceBackend {
+    private static final Logger log = LoggerFactory.getLogger(CommandBackend.class);
+    private static final int PIECE_BYTES = 64 * 1024;
+    private static final Duration OUTPUT_PATIENCE = Duration.ofSeconds(10);
+    private static final Pattern TASK_VARIABLE = Pattern.compile("CALL_HEADER_.*|JOB_ID|JOB_ATTEMPT");
+
+    private final List<String> words;
+    private final Duration outputPatience;
+    private final Set<ProcessTree> running = ConcurrentHashMap.newKeySet();
+
+    CommandBackend(List<String> words) {
+        this(words, OUTPUT_PATIENCE);
+    }
+
+    /** @param outputPatience limits the wait for the end of the output after the command has exited */
+    CommandBackend(List<String> words, Duration outputPatience) {
+        this.words = List.copyOf(words);
+        this.outputPatience = outputPatience;
+    }
+
+    @Override
+    public void run(ServiceTask task, OutputStream reply) throws IOException, InterruptedException {
+        try (OutputPipe pipe = openPipe()) {
+            ProcessTree tree = start(task, pipe);
+            running.add(tree);
+            try (tree) {
+                pipe.detach();
+                DaemonThreads.start(
+                        "serve-input", () -> feed(task.body(), tree.command().getOutputStream()));
+                boolean isComplete = new CommandOutput(tree, pipe.source(), outputPatience).copyTo(reply);
+                requireSuccess(tree.command().waitFor(), isComplete);
+            } finally {
+                running.remove(tree);
+            }
+        }
+    }
+
+    private static void requireSuccess(int exitCode, boolean isComplete) {
+        if (exitCode != 0) {
+            throw new CallException(CallException.FAILED, "the command has ended with exit code " + exitCode);
+        }
+        if (!isComplete) {
+            throw new CallException(
+                    CallException.FAILED,
+                    "the reply may be truncated, since a process was stopped with its output open: the command must"
+                            + " wait for its background processes, or redirect their output");
+        }
+    }
+
+    private static OutputPipe openPipe() throws BackendDownException, InterruptedException {
+        try {
+            return OutputPipe.open();
+        } catch (IOException e) {
+            throw new BackendDownException("the worker cannot create a pipe in its temporary directory", e);
+        }
+    }
+
+    private ProcessTree start(ServiceTask task, OutputPipe pipe) throws BackendDownException {
+        try {
+            return ProcessTree.startUntilClosed(words, environment -> describe(task, environment), pipe.sink());
+        } catch (IOException e) {
+            throw new BackendDownException("the worker cannot start its command", e);
+        }
+    }
+
+    /** Sets the variables of a task. The prefix keeps a caller's headers from variables such as {@code PATH}. */
+    private static void describe(ServiceTask task, Map<String, String> environment) {
+        environment.keySet().removeIf(TASK_VARIABLE.asMatchPredicate());
+        environment.put("CALL_SERVICE", task.service());
+        environment.put("CALLER_ENDPOINT", task.caller().nkey());
+        environment.put("CALLER_NAME", task.callerName().map(MemberName::value).orElse(""));
+        task.headers()
+                .forEach((name, value) -> environment.put(
+                        "CALL_HEADER_" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"), value));
+        task.job().ifPresent(attempt -> {
+            environment.put("JOB_ID", attempt.jobId());
+            environment.put("JOB_ATTEMPT", Integer.toString(attempt.number()));
+        });
+    }
+
+    /** Copies the body. Leaves the input open after a failure, or the command would take a part of the body for all of it. */
+    private static void feed(InputStream body, OutputStream input) {
+        byte[] piece = new byte[PIECE_BYTES];
+        try {
+            for (int length = body.read(piece); length >= 0; length = body.read(piece)) {
+                input.write(piece, 0, length);
+                input.flush();
+            }
+            input.close();
+        } catch (IOException e) {
+            log.debug("the call has ended, or its command reads no more", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        running.forEach(ProcessTree::close);
+    }
+}

@@ -1,0 +1,73 @@
+package io.unibus.cli.call;
+
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TerminalProbe;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** Writes a reply as it arrives: unchanged into a file or pipe, and with control characters escaped to a terminal. Not thread-safe. */
+final class ReplyPrinter {
+    private final PrintStream out;
+    private final boolean isTerminal;
+    /** The start of a character or line break whose end has not arrived. */
+    private byte[] held = new byte[0];
+
+    private boolean isInLine;
+
+    ReplyPrinter(PrintStream out, boolean isTerminal) {
+        this.out = out;
+        this.isTerminal = isTerminal;
+    }
+
+    static ReplyPrinter toStandardOutput() {
+        return new ReplyPrinter(System.out, TerminalProbe.isTerminal(TerminalProbe.OUTPUT));
+    }
+
+    boolean isTerminal() {
+        return isTerminal;
+    }
+
+    /** Writes the first bytes of an array, and returns false if the output has failed. */
+    boolean print(byte[] bytes, int length) {
+        if (isTerminal) {
+            byte[] all = Arrays.copyOf(held, held.length + length);
+            System.arraycopy(bytes, 0, all, held.length, length);
+            int end = endOfWholeText(all);
+            held = Arrays.copyOfRange(all, end, all.length);
+            printEscaped(Arrays.copyOf(all, end));
+        } else {
+            out.write(bytes, 0, length);
+        }
+        return !out.checkError();
+    }
+
+    /** Ends the last line on a terminal. */
+    void finish() {
+        printEscaped(held);
+        held = new byte[0];
+        if (isInLine) {
+            printEscaped(new byte[] {'\n'});
+        }
+        out.flush();
+    }
+
+    private static int endOfWholeText(byte[] utf8) {
+        for (int tail = 1; tail <= Math.min(3, utf8.length); tail++) {
+            int leadingOnes = Integer.numberOfLeadingZeros(~(utf8[utf8.length - tail] << 24));
+            if (leadingOnes != 1) { // the first byte of a character, which says how many it has
+                boolean isCut = leadingOnes > tail || (tail == 1 && utf8[utf8.length - 1] == '\r');
+                return isCut ? utf8.length - tail : utf8.length;
+            }
+        }
+        return utf8.length;
+    }
+
+    private void printEscaped(byte[] utf8) {
+        if (utf8.length > 0) {
+            String text = PrintableText.ofLines(utf8);
+            out.writeBytes(text.getBytes(StandardCharsets.UTF_8));
+            isInLine = !text.endsWith("\n");
+        }
+    }
+}

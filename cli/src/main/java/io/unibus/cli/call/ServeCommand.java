@@ -1,0 +1,159 @@
+package io.unibus.cli.call;
+
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.peer.StderrNotices;
+import io.unibus.cli.terminal.ProcessSignals;
+import io.unibus.client.BusRoom;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus serve}: offers a command or an HTTP server as a service in a room. */
+@Command(
+        name = "serve",
+        description = {
+            "Offer a command, or an HTTP server, as a service in an encrypted room, until Ctrl-C.",
+            "",
+            "Each call starts COMMAND without a shell: the body is its input, its output streams back, and an exit"
+                    + " code other than 0 is a failure. CALLER_ENDPOINT and CALLER_NAME tell who calls. When the"
+                    + " call ends, so do all processes that it has started."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus serve --identity bob.seed team sum -- sha256sum",
+            "  unibus serve team deploy --concurrency 1 --allow Alice -- ./deploy.sh --prod",
+            "  unibus serve queue ocr --jobs -- tesseract - -",
+            "  unibus serve team ask --http http://127.0.0.1:8000/ask"
+        })
+public final class ServeCommand extends BusRoomCommand {
+    /** The time after which a wait for running calls looks for a second signal. */
+    private static final Duration SIGNAL_CHECK = Duration.ofMillis(100);
+
+    @Parameters(index = "1", paramLabel = "SERVICE", description = "The name that callers use.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String service;
+
+    @Parameters(
+            index = "2..*",
+            arity = "0..*",
+            paramLabel = "COMMAND",
+            description = "The program and its arguments, after --.")
+    private List<String> command = List.of();
+
+    @Option(
+            names = "--http",
+            paramLabel = "URL",
+            converter = HttpTarget.Converter.class,
+            description = "Post each body to this URL, instead of starting a command.")
+    private @Nullable HttpTarget http;
+
+    @Option(
+            names = "--concurrency",
+            paramLabel = "N",
+            converter = ArgumentConverters.ToCount.class,
+            description = "Handle this many at once. Default: 4.")
+    private long concurrency = 4;
+
+    @Option(
+            names = "--allow",
+            paramLabel = "MEMBER",
+            description = "Serve only this member, by endpoint or signed name; repeatable. Default: all.")
+    private List<String> allowed = List.of();
+
+    @Option(names = "--jobs", description = "Work on the jobs of `unibus job submit`, instead of calls.")
+    private boolean jobs;
+
+    @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
+    private String description = "";
+
+    @Option(
+            names = "--grace",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToHistoryAge.class,
+            description = "After SIGTERM or Ctrl-C, let running work finish for this long. Default: 30s.")
+    private Duration grace = Duration.ofSeconds(30);
+
+    private final AtomicInteger signals = new AtomicInteger();
+
+    @Override
+    protected void run(Identity identity, ControlPlaneClient client) {
+        ServiceOffer offer = ServiceOffer.named(service)
+                .description(description)
+                .concurrency((int) Math.min(concurrency, Integer.MAX_VALUE));
+        StderrNotices notices = notices();
+        try (ServiceBackend backend = backend()) {
+            BackendHandler handler = new BackendHandler(backend, notices::tell);
+            inRoom(identity, notices, (bus, room) -> {
+                ServiceOffer limited = allowed.isEmpty() ? offer : offer.allow(members(room, allowed));
+                AtomicReference<@Nullable RuntimeException> loss = new AtomicReference<>();
+                notices.onEnd((lost, reason) -> {
+                    loss.set(reason);
+                    bus.stop();
+                });
+                ServiceHandle offered =
+                        jobs ? room.jobs().work(limited, handler::work) : room.serve(limited, handler::answer);
+                serve(bus, room, offered, handler, notices);
+                RuntimeException reason = loss.get();
+                if (reason != null) {
+                    throw reason;
+                }
+            });
+        }
+    }
+
+    private ServiceBackend backend() {
+        if (command.isEmpty() == (http == null)) {
+            throw new ParameterException(spec.commandLine(), "say what answers: either -- COMMAND or --http URL");
+        }
+        if (http != null) {
+            return new HttpBackend(http);
+        }
+        requireProgram(command.get(0));
+        return new CommandBackend(command);
+    }
+
+    /** Serves until a signal comes or the room is lost. */
+    private void serve(
+            UnibusClient bus, BusRoom room, ServiceHandle offered, BackendHandler handler, StderrNotices notices) {
+        for (String signal : List.of("TERM", "INT")) {
+            ProcessSignals.handle(signal, () -> {
+                signals.incrementAndGet();
+                handler.beginStop();
+                bus.stop();
+            });
+        }
+        err().println("serving " + service + " in " + room.subject().value());
+        err().flush();
+        bus.run();
+        offered.close();
+        if (signals.get() > 0 && !offered.awaitIdle(Duration.ZERO)) {
+            DaemonThreads.start(
+                    "message",
+                    () -> notices.tell(
+                            "finishing what runs, for at most " + grace.toSeconds() + " s; Ctrl-C cuts that short"));
+            awaitIdle(offered);
+        }
+    }
+
+    private void awaitIdle(ServiceHandle offered) {
+        long start = System.nanoTime();
+        boolean isIdle = false;
+        while (!isIdle
+                && signals.get() == 1
+                && Duration.ofNanos(System.nanoTime() - start).compareTo(grace) < 0) {
+            isIdle = offered.awaitIdle(SIGNAL_CHECK);
+        }
+    }
+}

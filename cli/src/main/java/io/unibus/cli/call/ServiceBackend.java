@@ -1,0 +1,21 @@
+package io.unibus.cli.call;
+
+import io.unibus.client.CallException;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** The program behind {@code unibus serve}. Thread-safe. */
+interface ServiceBackend extends AutoCloseable {
+    /**
+     * Does a task, and flushes each piece of the reply. An interrupt ends it.
+     *
+     * @throws CallException with what the caller is told; its cause, if any, is for the operator alone
+     * @throws BackendDownException when nothing was started
+     * @throws IOException when the reply is not taken
+     */
+    void run(ServiceTask task, OutputStream reply) throws IOException, InterruptedException;
+
+    /** Ends what is left of its tasks. */
+    @Override
+    default void close() {}
+}

@@ -1,0 +1,50 @@
+package io.unibus.cli.call;
+
+import io.unibus.client.call.IncomingCall;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.MemberName;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A call, or an attempt at a job, as a {@link ServiceBackend} gets it.
+ *
+ * @param caller the verified caller or submitter
+ * @param headers chosen by the caller
+ * @param body throws when it is cut short
+ */
+record ServiceTask(
+        String service,
+        Endpoint caller,
+        Optional<MemberName> callerName,
+        Map<String, String> headers,
+        Optional<Attempt> job,
+        InputStream body) {
+    record Attempt(String jobId, int number) {}
+
+    static ServiceTask of(IncomingCall call) {
+        InstanceInfo caller = call.caller();
+        return new ServiceTask(
+                call.service(), caller.endpoint(), caller.name(), call.headers(), Optional.empty(), call.input());
+    }
+
+    static ServiceTask of(IncomingJob job) {
+        return new ServiceTask(
+                job.service(),
+                job.submitter(),
+                job.submitterName(),
+                Map.of(),
+                Optional.of(new Attempt(job.id(), job.attempt())),
+                new ByteArrayInputStream(job.bytes()));
+    }
+
+    /** Returns its kind and its caller, for the operator. */
+    String describe() {
+        return job.map(attempt -> "job " + attempt.jobId()).orElse("a call") + " of "
+                + callerName.map(MemberName::value).orElse(caller.nkey());
+    }
+}

@@ -1,0 +1,5 @@
+/** The commands for calls, presence and jobs. They use only the public API of the client. */
+@NullMarked
+package io.unibus.cli.call;
+
+import org.jspecify.annotations.NullMarked;

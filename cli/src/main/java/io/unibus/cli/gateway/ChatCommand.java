@@ -1,0 +1,88 @@
+package io.unibus.cli.gateway;
+
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.PeerOptions;
+import io.unibus.cli.peer.RekeyOption;
+import io.unibus.cli.program.Version;
+import io.unibus.cli.terminal.ExitHook;
+import io.unibus.client.ClientListener;
+import io.unibus.client.UnibusClient;
+import io.unibus.gateway.Gateway;
+import io.unibus.gateway.chat.ChatServer;
+import io.unibus.gateway.chat.EventJournal;
+import io.unibus.gateway.loopback.LoopbackAddress;
+import io.unibus.gateway.loopback.LoopbackServer;
+import java.io.PrintWriter;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus chat}: serves the room page to a browser on this machine. */
+@Command(
+        name = "chat",
+        description = {
+            "Read and write in your rooms in a browser.",
+            "",
+            "Prints a link that works once, and serves the page until Ctrl-C. The page comes from this program, not from"
+                    + " a node, and holds no key of yours."
+        },
+        footer = {"", "Examples:", "  unibus chat", "  unibus chat team.chat --no-browser --http 127.0.0.1:8422"})
+public final class ChatCommand extends BaseCommand {
+    @Parameters(arity = "0..1", paramLabel = "ROOM", description = "The room to show first: its subject or its id.")
+    private @Nullable String room;
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            description = "Serve on this loopback address. Default: a free port of 127.0.0.1.")
+    private String http = "127.0.0.1:0";
+
+    @Option(names = "--no-browser", description = "Only print the link.")
+    private boolean noBrowser;
+
+    @Mixin
+    private final PeerOptions options = new PeerOptions();
+
+    @Mixin
+    private final RekeyOption rekeys = new RekeyOption();
+
+    @Override
+    public void run() {
+        LoopbackAddress address = LoopbackListener.address(http);
+        EventJournal journal = new EventJournal(InstantSource.system());
+        try (Gateway gateway = Gateway.start(Version.current(), this::connect, journal::add)) {
+            ChatServer chat = new ChatServer(gateway, journal);
+            gateway.awaitConnection();
+            Optional<String> first =
+                    Optional.ofNullable(room).map(name -> gateway.joinRoom(name).value());
+            // The handler asks for its secrets itself, since the page's files need none.
+            try (LoopbackServer server = LoopbackListener.start(address, ChatServer.LIMITS, exchange -> {}, chat)) {
+                ExitHook.during(
+                        () -> {
+                            announce(chat.link(server.url(), first));
+                            gateway.awaitEnd();
+                            return true;
+                        },
+                        gateway::close);
+            }
+        }
+    }
+
+    private UnibusClient connect(ClientListener listener) {
+        return rekeys.applyTo(options.resolve().bus()).listener(listener).connect();
+    }
+
+    private void announce(String link) {
+        out().println(link);
+        out().flush();
+        boolean isOpened = !noBrowser && DesktopBrowser.open(link);
+        PrintWriter err = spec.commandLine().getErr();
+        err.println((isOpened ? "Opening this link in your browser" : "Open this link in a browser")
+                + "; it works once. Ctrl-C ends the chat.");
+        err.flush();
+    }
+}

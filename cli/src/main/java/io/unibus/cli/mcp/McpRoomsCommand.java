@@ -1,0 +1,72 @@
+package io.unibus.cli.mcp;
+
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.PeerOptions;
+import io.unibus.cli.peer.RekeyOption;
+import io.unibus.cli.peer.StderrNotices;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.program.Version;
+import io.unibus.client.ClientListener;
+import io.unibus.client.UnibusClient;
+import io.unibus.mcp.rooms.RoomsServer;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code unibus mcp rooms}: an MCP server whose tools use rooms. It starts without an identity or a node, since an assistant shows
+ * the error of a tool, but hardly why a server has ended.
+ */
+@Command(
+        name = "rooms",
+        description = {
+            "Be an MCP server, on standard input and output, that lets a model take part in rooms.",
+            "",
+            "Its tools are rooms, who, send, read, call and submit_job; none invites or removes. The model acts with"
+                    + " this identity, and reads what other members write."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus mcp rooms --room team.chat --room builds",
+            "  unibus mcp rooms --profile agent"
+        })
+final class McpRoomsCommand extends BaseCommand {
+    @Option(
+            names = "--room",
+            paramLabel = "ROOM",
+            description =
+                    "Offer only this room, by subject or id, and listen to it from the start; repeatable. Default:"
+                            + " all rooms of the identity, whoever invited it, each from its first use.")
+    private List<String> rooms = List.of();
+
+    @Mixin
+    private final PeerOptions peer = new PeerOptions();
+
+    @Mixin
+    private final RekeyOption rekeys = new RekeyOption();
+
+    @Override
+    public void run() {
+        StderrNotices notices = new StderrNotices(spec.commandLine().getErr());
+        OutputStream output = new FileOutputStream(FileDescriptor.out); // System.out would hide a failure
+        try (RoomsServer server = new RoomsServer(this::connect, rooms, Version.current(), output, notices::tell)) {
+            server.serve(System.in);
+        } catch (IOException e) {
+            throw new FatalException(ExitCode.UNEXPECTED, "cannot read standard input: " + e.getMessage(), e);
+        }
+    }
+
+    private UnibusClient connect(ClientListener listener) {
+        return rekeys.applyTo(peer.resolve().bus())
+                .onlyNamedRooms()
+                .listener(listener)
+                .connect();
+    }
+}

@@ -1,0 +1,116 @@
+package io.unibus.cli.peer;
+
+import io.unibus.cli.options.StartPosition;
+import io.unibus.client.BusRoom;
+import io.unibus.client.From;
+import io.unibus.client.MessageHistory;
+import io.unibus.client.RoomMessage;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Prints what the histories of rooms hold now, room by room, on a thread of its own. Closed by its creator. */
+final class BacklogReader implements AutoCloseable {
+    private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofSeconds(5);
+    private static final Comparator<RoomMessage> STORED_ORDER =
+            Comparator.comparingLong(BacklogReader::position).thenComparingInt(RoomMessage::index);
+
+    private final List<BusRoom> rooms;
+    private final StartPosition start;
+    private final MessagePrinter printer;
+    private final CompletableFuture<MessagePrinter.End> end;
+    private final Thread thread = new Thread(this::read, "listen-backlog");
+
+    /** @param end completed after the last message, or with the failure */
+    BacklogReader(
+            List<BusRoom> rooms,
+            StartPosition start,
+            MessagePrinter printer,
+            CompletableFuture<MessagePrinter.End> end) {
+        this.rooms = rooms;
+        this.start = start;
+        this.printer = printer;
+        this.end = end;
+    }
+
+    void start() {
+        thread.setDaemon(true); // it may be blocked in a write
+        thread.start();
+    }
+
+    private void read() {
+        try {
+            for (BusRoom room : rooms) {
+                if (start.isSaved()) {
+                    printAndSave(room);
+                } else {
+                    print(room);
+                }
+            }
+            end.complete(MessagePrinter.End.DONE);
+        } catch (RuntimeException | Error e) {
+            end.completeExceptionally(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void print(BusRoom room) {
+        try (MessageHistory history = room.history(start.from())) {
+            for (RoomMessage message : history) {
+                if (!printer.print(room, message)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Reads twice: only a history has an end, and only a subscription saves its position, also that of a first start. */
+    private void printAndSave(BusRoom room) throws InterruptedException {
+        Optional<RoomMessage> last = lastToPrint(room);
+        CountDownLatch reached = new CountDownLatch(1);
+        MessagePrinter.subscribeWhile(room, start.from(), message -> {
+            int order = last.isEmpty() ? 1 : STORED_ORDER.compare(message, last.get());
+            boolean isPrinted = order <= 0 && printer.print(room, message);
+            if (order >= 0 || !isPrinted) {
+                reached.countDown();
+            }
+            return isPrinted;
+        });
+        boolean isComing = last.isPresent();
+        while (isComing && !reached.await(EXPIRY_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+            isComing = hasMessageFrom(room, position(last.orElseThrow()));
+        }
+    }
+
+    private Optional<RoomMessage> lastToPrint(BusRoom room) {
+        Optional<RoomMessage> last = Optional.empty();
+        try (MessageHistory history = room.history(start.from())) {
+            Iterator<RoomMessage> messages = history.iterator();
+            for (long left = printer.remaining(); left > 0 && messages.hasNext(); left--) {
+                last = Optional.of(messages.next());
+            }
+        }
+        return last;
+    }
+
+    private static boolean hasMessageFrom(BusRoom room, long position) {
+        try (MessageHistory rest = room.history(From.after(position - 1))) {
+            return rest.iterator().hasNext();
+        }
+    }
+
+    private static long position(RoomMessage message) {
+        return message.position().orElseThrow();
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

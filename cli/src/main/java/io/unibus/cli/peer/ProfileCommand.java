@@ -1,0 +1,208 @@
+package io.unibus.cli.peer;
+
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.options.ProfileOption;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TableWidth;
+import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.IdentityException;
+import io.unibus.client.Profile;
+import io.unibus.client.StateDirectoryException;
+import io.unibus.protocol.JsonWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus profile}: shows profiles, without their seeds. */
+@Command(
+        name = "profile",
+        description = "List and show the profiles that `unibus join` has saved: each an identity with the URLs and the"
+                + " authority of its bus.",
+        subcommands = {ProfileCommand.ListAll.class, ProfileCommand.Show.class},
+        footer = {"", "Examples:", "  unibus profile list", "  unibus profile show"})
+public final class ProfileCommand extends BaseCommand {
+    @Command(
+            name = "list",
+            description = "List the profiles in $XDG_CONFIG_HOME/unibus, by default ~/.config/unibus, and which of them"
+                    + " commands use without an option.",
+            footer = {"", "Example:", "  unibus profile list --json"})
+    static final class ListAll extends BaseCommand {
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Mixin
+        private final TableWidth width = new TableWidth();
+
+        @Override
+        public void run() {
+            List<Path> files = files();
+            List<Profile> profiles = new ArrayList<>();
+            for (Path file : files) {
+                try {
+                    profiles.add(Profile.load(file));
+                } catch (IdentityException e) {
+                    tell(spec.commandLine(), e.getMessage());
+                }
+            }
+            json.print(out(), profiles, ProfileCommand::writeFields, () -> printTable(profiles));
+            if (files.isEmpty()) {
+                tell(
+                        spec.commandLine(),
+                        "there is no profile in " + Profile.directory()
+                                + ": `unibus join` makes one from an invitation");
+            }
+        }
+
+        /** Returns the files that have the name of a profile, and the one that UNIBUS_PROFILE names elsewhere. */
+        private static List<Path> files() {
+            Stream<Path> named = entriesOf(Profile.directory()).stream()
+                    .filter(file -> !nameOf(file).equals(file.toString()));
+            return Stream.concat(named, Stream.of(Profile.locate().toAbsolutePath()))
+                    .filter(Files::isRegularFile)
+                    .distinct()
+                    .toList();
+        }
+
+        private static List<Path> entriesOf(Path directory) {
+            try (Stream<Path> entries = Files.list(directory)) {
+                return entries.sorted().toList();
+            } catch (NoSuchFileException e) {
+                return List.of();
+            } catch (IOException | UncheckedIOException e) {
+                throw new FatalException(
+                        ExitCode.CONFIGURATION,
+                        "cannot list the profiles in " + directory + ": it must be a directory that this user may read",
+                        e);
+            }
+        }
+
+        private void printTable(List<Profile> profiles) {
+            TextTable table = new TextTable("PROFILE", "USED", "ENDPOINT", "URLS");
+            profiles.forEach(profile -> table.row(
+                    nameOf(profile.file()),
+                    RoomSubcommand.yesNo(isUsed(profile)),
+                    width.id(profile.identity().endpoint()),
+                    String.join(",", urlsOf(profile))));
+            width.print(table, out());
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = "Show a profile: its file, endpoint, URLs, authorities and state directory. Never its seed.",
+            footer = {"", "Examples:", "  unibus profile show", "  unibus profile show work --json"})
+    static final class Show extends BaseCommand {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "PROFILE",
+                converter = ProfileOption.ToFile.class,
+                description = "Its name or its file. Default: the one that other commands use.")
+        private @Nullable Path file;
+
+        @Mixin
+        private final ProfileOption option = new ProfileOption();
+
+        @Mixin
+        private final JsonOption json = new JsonOption();
+
+        @Override
+        public void run() {
+            if (file != null && option.isGiven()) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "PROFILE and --profile both name the profile: give one of them");
+            }
+            Profile profile = Profile.load(file == null ? option.file() : file);
+            Optional<String> state = stateOf(profile);
+            json.print(
+                    out(),
+                    fields -> {
+                        writeFields(profile, fields);
+                        state.ifPresent(directory -> fields.field("state_dir", directory));
+                    },
+                    () -> print(profile, state));
+        }
+
+        private Optional<String> stateOf(Profile profile) {
+            try {
+                return Optional.of(profile.stateDirectory().toString());
+            } catch (StateDirectoryException e) {
+                tell(spec.commandLine(), e.getMessage());
+                return Optional.empty();
+            }
+        }
+
+        private void print(Profile profile, Optional<String> state) {
+            printLine("File", profile.file());
+            printLine("Endpoint", profile.identity().endpoint());
+            profile.urls().forEach(url -> printLine("URL", url));
+            profile.authorities().forEach(authority -> printLine("Authority", "SHA-256 " + fingerprint(authority)));
+            if (profile.authorities().isEmpty()
+                    && profile.urls().get(0).getScheme().equals("https")) {
+                printLine("Authority", "those that Java trusts");
+            }
+            state.ifPresent(directory -> printLine("State", directory));
+        }
+
+        private void printLine(String label, Object value) {
+            out().println(PrintableText.of("%-10s %s".formatted(label, value)));
+        }
+    }
+
+    private static void writeFields(Profile profile, JsonWriter json) {
+        json.field("name", nameOf(profile.file()));
+        json.field("file", profile.file().toString());
+        json.field("used", isUsed(profile));
+        json.field("endpoint", profile.identity().endpoint().nkey());
+        json.strings("urls", urlsOf(profile));
+        json.strings(
+                "authorities_sha256",
+                profile.authorities().stream().map(ProfileCommand::fingerprint).toList());
+    }
+
+    /** Returns the text that {@code --profile} takes for a file. */
+    private static String nameOf(Path file) {
+        String name = String.valueOf(file.getFileName());
+        return Profile.locate(name).equals(file) ? name : file.toString();
+    }
+
+    private static boolean isUsed(Profile profile) {
+        return profile.file().equals(Profile.locate().toAbsolutePath());
+    }
+
+    private static List<String> urlsOf(Profile profile) {
+        return profile.urls().stream().map(URI::toString).toList();
+    }
+
+    /** Returns the digest as {@code unibus ca} prints it. */
+    private static String fingerprint(X509Certificate certificate) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
+            return HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("a certificate that was read can be encoded", e);
+        }
+    }
+
+    private static void tell(CommandLine command, String message) {
+        command.getErr().println(PrintableText.of("unibus: " + message));
+    }
+}

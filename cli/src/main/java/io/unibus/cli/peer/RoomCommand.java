@@ -1,0 +1,230 @@
+package io.unibus.cli.peer;
+
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.MemberName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus room}: manages rooms over HTTP, with the identity of a peer. */
+@Command(
+        name = "room",
+        description = "Create rooms, invite and remove members, and replace room keys, as the peer with the given"
+                + " identity.",
+        subcommands = {
+            RoomCommand.Create.class,
+            RoomCommand.ListMine.class,
+            RoomCommand.Show.class,
+            RoomInviteCommand.class,
+            RoomCommand.Members.class,
+            RoomCommand.Remove.class,
+            RoomCommand.Rekey.class,
+            RoomDeleteCommand.class,
+            RoomVerifyCommand.class,
+            RoomAdoptCommand.class,
+            RoomRollbackCommand.class
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus room create team.chat",
+            "  unibus room invite team.chat U...",
+            "  unibus room rekey team.chat"
+        })
+public final class RoomCommand extends BaseCommand {
+    @Command(
+            name = "create",
+            description = "Create a room and become its owner. The room is encrypted, except with --unencrypted.",
+            footer = {
+                "",
+                "Examples:",
+                "  unibus room create --name Alice team.chat",
+                "  unibus room create --history 168h --history-bytes 64M team.log"
+            })
+    static final class Create extends RoomSubcommand {
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "SUBJECT",
+                converter = ArgumentConverters.ToSubject.class,
+                description = "Subject of the room on the bus. Default: room.<room id>.")
+        private @Nullable Subject subject;
+
+        @Option(names = "--unencrypted", description = "Create the room without end-to-end encryption.")
+        private boolean unencrypted;
+
+        @Option(
+                names = "--history",
+                paramLabel = "AGE",
+                converter = ArgumentConverters.ToHistoryAge.class,
+                description = "How long to keep messages, such as 30m, 168h or 7d. Default: no history.")
+        private @Nullable Duration history;
+
+        @Option(
+                names = "--history-bytes",
+                paramLabel = "SIZE",
+                converter = ArgumentConverters.ToByteSize.class,
+                description = "With --history: maximum size, such as 64M; beyond it, the oldest messages are deleted."
+                        + " Default: ${DEFAULT-VALUE}.",
+                defaultValue = "64M")
+        private long historyBytes;
+
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description =
+                        "Your name, at most 32 characters. Other members see it beside your messages, signed by you.")
+        private @Nullable String name;
+
+        @Override
+        protected void run(Identity identity, ControlPlaneClient client) {
+            if (history == null && spec.commandLine().getParseResult().hasMatchedOption("--history-bytes")) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(),
+                        "--history-bytes limits a history, and this room has none: give --history too, such as 7d");
+            }
+            Optional<MemberName> memberName = Optional.ofNullable(name).map(MemberName::of);
+            Room created = withRooms(
+                    identity, client, rooms -> rooms.create(Optional.ofNullable(subject), policy(), memberName));
+            print(created);
+        }
+
+        private RoomPolicy policy() {
+            RoomPolicy plain = new RoomPolicy(!unencrypted);
+            return history == null ? plain : plain.withHistory(new HistoryPolicy(history, historyBytes));
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "List your rooms, with size, limit, messages and current replicas of their histories.",
+            footer = {"", "Example:", "  unibus room list"})
+    static final class ListMine extends RoomSubcommand {
+        @Option(names = "--all", description = "List all rooms; for admins.")
+        private boolean all;
+
+        @Override
+        protected void run(Identity identity, ControlPlaneClient client) {
+            if (all) {
+                List<Room> rooms = client.rooms();
+                printAll(
+                        rooms, RoomUsage.ofList(client, "/rooms", rooms.stream().map(Room::policy)));
+                return;
+            }
+            List<MemberRoom> rooms = client.roomsOf(identity.endpoint());
+            RoomUsage usage = RoomUsage.ofList(
+                    client,
+                    "/members/" + identity.endpoint() + "/rooms",
+                    rooms.stream().map(MemberRoom::policy));
+            BiConsumer<MemberRoom, JsonWriter> fields = (room, object) -> {
+                room.writeFields(object);
+                usage.writeFields(room.roomId(), object);
+            };
+            json.print(out(), rooms, fields, () -> {
+                TextTable table = new TextTable(usage.headings("ROOM", "SUBJECT", "EPOCH", "ENCRYPTED", "ROLE"));
+                rooms.forEach(room -> table.row(usage.cells(
+                        room.roomId(),
+                        room.policy(),
+                        width.id(room.roomId()),
+                        room.subject(),
+                        room.epoch(),
+                        yesNo(room.policy().encrypted()),
+                        room.role())));
+                width.print(table, out());
+            });
+        }
+    }
+
+    @Command(
+            name = "show",
+            description = "Show a room, with size, limit, messages and current replicas of its history.",
+            footer = {"", "Example:", "  unibus room show team.chat"})
+    static final class Show extends OneRoomCommand {
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            Room shown = client.room(room);
+            print(shown, RoomUsage.ofRoom(client, room, shown.policy()));
+        }
+    }
+
+    @Command(
+            name = "members",
+            description = "List the members of a room, and who of them is revoked.",
+            footer = {"", "Example:", "  unibus room members team.chat"})
+    static final class Members extends OneRoomCommand {
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            print(client.members(room));
+        }
+    }
+
+    @Command(
+            name = "remove",
+            description = "Remove a member, or leave; an encrypted room is rekeyed in the same step.",
+            footer = {"", "Example:", "  unibus room remove team.chat Bob"})
+    static final class Remove extends OneRoomCommand {
+        @Parameters(
+                index = "1",
+                paramLabel = "MEMBER",
+                description = "Public key, U..., or in an encrypted room the name that `unibus room verify` shows.")
+        @SuppressWarnings("NullAway.Init") // set by picocli
+        private String member;
+
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            Endpoint endpoint = withRooms(identity, client, rooms -> {
+                Endpoint found = new MemberReference(member)
+                        .in(() -> rooms.verify(room)
+                                .map(chain -> chain.state().members().values())
+                                .orElse(List.of()));
+                Supplier<Endpoint> removal = () -> {
+                    rooms.remove(room, found);
+                    return found;
+                };
+                return found.equals(identity.endpoint())
+                        ? removal.get()
+                        : rekeying(rooms, room, Set.of(found), removal);
+            });
+            json.print(
+                    out(),
+                    fields -> {
+                        fields.field("room_id", room.value());
+                        fields.field("removed", endpoint.nkey());
+                    },
+                    () -> out().println("removed " + endpoint + " from room " + room));
+        }
+    }
+
+    @Command(
+            name = "rekey",
+            description =
+                    "Give a room a new key, sealed to each member. Revoked members are removed, unless they are owners.",
+            footer = {"", "Example:", "  unibus room rekey team.chat"})
+    static final class Rekey extends OneRoomCommand {
+        @Override
+        void run(Identity identity, ControlPlaneClient client, RoomId room) {
+            Room rekeyed =
+                    withRooms(identity, client, rooms -> rekeying(rooms, room, Set.of(), () -> rooms.rekey(room)));
+            print(rekeyed);
+        }
+    }
+}

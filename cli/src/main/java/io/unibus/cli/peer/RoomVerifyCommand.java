@@ -1,0 +1,99 @@
+package io.unibus.cli.peer;
+
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.VerifiedChain;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainMember;
+import io.unibus.protocol.chain.MemberName;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code unibus room verify}: prints the members of a room from its chain, which its owners have signed. */
+@Command(
+        name = "verify",
+        description = {
+            "Show the members of an encrypted room as signed by its owners, regardless of what the node says.",
+            "",
+            "Two members who see the same fingerprint at the same link have verified the same chain: compare it by"
+                    + " voice."
+        },
+        footer = {"", "Example:", "  unibus room verify --identity alice.seed team.chat"})
+final class RoomVerifyCommand extends OneRoomCommand {
+    @Override
+    void run(Identity identity, ControlPlaneClient client, RoomId room) {
+        VerifiedChain chain = withRooms(identity, client, rooms -> rooms.verify(room))
+                .orElseThrow(() -> withoutChain(client.room(room)));
+        json.print(out(), fields -> write(chain, fields), () -> print(chain));
+    }
+
+    private static FatalException withoutChain(Room room) {
+        return new FatalException(
+                ExitCode.UNEXPECTED,
+                "room " + room.roomId() + " has no signed chain of members: "
+                        + (room.policy().encrypted()
+                                ? "an owner adds one with `unibus room adopt " + room.roomId() + "`"
+                                : "it is not encrypted"));
+    }
+
+    private void print(VerifiedChain chain) {
+        members(chain).print(out());
+        out().println();
+        out().println("room         " + chain.room() + ", subject "
+                + chain.state().subject() + ", epoch " + chain.state().epoch());
+        out().println("link         " + chain.head().number() + ", "
+                + chain.head().hash());
+        out().println("fingerprint  " + chain.fingerprint());
+        if (chain.state().rekeyRequired()) {
+            out().println("This room waits for a rekey: a member who has left still has its key.");
+        }
+        if (!chain.revoked().isEmpty()) {
+            out().println(
+                            "Revoked members still have the key; only the node says who is revoked. A rekey removes them, but an owner only goes with `unibus room remove`.");
+        }
+        if (chain.isTrustedOnFirstUse()) {
+            out().println("This room is older than its chain: nobody had signed its members before the first"
+                    + " link.");
+        }
+    }
+
+    static TextTable members(VerifiedChain chain) {
+        TextTable table = new TextTable("ENDPOINT", "ROLE", "NAME");
+        chain.state()
+                .members()
+                .values()
+                .forEach(member -> table.row(
+                        member.endpoint(),
+                        role(member.role(), chain.revoked().contains(member.endpoint())),
+                        member.name().map(MemberName::value).orElse("")));
+        return table;
+    }
+
+    private static void write(VerifiedChain chain, JsonWriter json) {
+        json.field("room_id", chain.room().value());
+        json.field("subject", chain.state().subject().value());
+        json.field("epoch", chain.state().epoch().number());
+        json.field("link", chain.head().number());
+        json.field("hash", chain.head().hash().hex());
+        json.field("fingerprint", chain.fingerprint().digits());
+        json.field("trusted_on_first_use", chain.isTrustedOnFirstUse());
+        json.array(
+                "members",
+                List.copyOf(chain.state().members().values()),
+                (member, fields) -> write(member, chain.revoked().contains(member.endpoint()), fields));
+    }
+
+    private static void write(ChainMember member, boolean revoked, JsonWriter json) {
+        json.field("endpoint", member.endpoint().nkey());
+        json.field("role", member.role().toString());
+        member.name().ifPresent(name -> json.field("name", name.value()));
+        if (revoked) {
+            json.field("revoked", true);
+        }
+    }
+}

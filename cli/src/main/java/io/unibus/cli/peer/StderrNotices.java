@@ -1,0 +1,132 @@
+package io.unibus.cli.peer;
+
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.client.ClientException;
+import io.unibus.client.ClientListener;
+import io.unibus.client.MessageLoss;
+import io.unibus.client.ProblemException;
+import io.unibus.client.RefusedFrame;
+import io.unibus.client.RoomInvitation;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainMember;
+import java.io.PrintWriter;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/** Prints the events of a client other than messages, such as refused frames, on standard error. */
+public final class StderrNotices implements ClientListener {
+    private final PrintWriter err;
+    private volatile BiConsumer<RoomId, RuntimeException> onEnd =
+            (room, reason) -> tell(String.valueOf(reason.getMessage()));
+    private volatile Predicate<String> isNew = event -> true;
+
+    public StderrNotices(PrintWriter err) {
+        this.err = err;
+    }
+
+    /** Calls a handler when a room is no longer used, instead of printing the reason. */
+    public void onEnd(BiConsumer<RoomId, RuntimeException> handler) {
+        onEnd = handler;
+    }
+
+    /** Prints no line twice from now on, for a command that reads the same frames twice. */
+    void skipRepeats() {
+        isNew = ConcurrentHashMap.<String>newKeySet()::add;
+    }
+
+    @Override
+    public void onRefused(RefusedFrame frame) {
+        tell("refused " + frame.reason() + ": " + frame.detail());
+    }
+
+    @Override
+    public void onMissing(RoomId room, Endpoint sender, long frames) {
+        tell(frames + " frames of " + sender + " are missing");
+    }
+
+    @Override
+    public void onLoss(MessageLoss loss) {
+        tell(loss.detail());
+    }
+
+    @Override
+    public void onRoomBroken(RoomId room, ClientException reason) {
+        if (reason instanceof ProblemException problem && problem.hasCode("link-does-not-match")) {
+            return; // a room without a chain: if it is that of the command, the command fails with this reason
+        }
+        onEnd.accept(room, reason);
+    }
+
+    @Override
+    public void onRoomDenied(RoomId room) {
+        tell("the bus keeps denying room " + room + ", still trying: leave some rooms, or see the log of the node");
+    }
+
+    @Override
+    public void onRoomLeft(RoomId room) {
+        onEnd.accept(
+                room, new FatalException(ExitCode.UNEXPECTED, "you are not a member of room " + room + " any more"));
+    }
+
+    @Override
+    public void onMemberJoined(RoomId room, ChainMember member) {
+        tell(describe(member) + " has joined room " + room + (member.isOwner() ? " as an owner" : ""));
+    }
+
+    @Override
+    public void onMemberRemoved(RoomId room, Endpoint member, Endpoint author) {
+        tell(member
+                + (member.equals(author)
+                        ? " has left room " + room
+                        : " was removed from room " + room + " by " + author));
+    }
+
+    @Override
+    public void onMemberRevoked(RoomId room, ChainMember member) {
+        tell(
+                member.isOwner()
+                        ? describe(member) + ", an owner of room " + room + ", is revoked but keeps getting its keys:"
+                                + " another owner must run `unibus room remove " + room + " " + member.endpoint() + "`"
+                        : describe(member) + ", a member of room " + room + ", is revoked");
+    }
+
+    @Override
+    public void onRekeyDue(RoomId room) {
+        tell("room " + room + " waits for a rekey, since somebody who has gone still has its key: an owner must run"
+                + " `unibus room rekey " + room + "`");
+    }
+
+    private static String describe(ChainMember member) {
+        return member.endpoint()
+                + member.name().map(name -> " (" + name.value() + ")").orElse("");
+    }
+
+    @Override
+    public void onHandlerFailed(RoomId room, Throwable failure) {
+        tell("a message was not shown: " + failure);
+    }
+
+    /** Prints nothing: an invitation also comes for the room that the command is joining. */
+    @Override
+    public void onInvitation(RoomInvitation invitation) {}
+
+    @Override
+    public void onDisconnected(String reason) {
+        tell("lost the connection to the bus, reconnecting");
+    }
+
+    @Override
+    public void onConnected(String server) {}
+
+    /** Prints a line. */
+    public void tell(String event) {
+        if (isNew.test(event)) {
+            err.println("unibus: " + PrintableText.of(event));
+            err.flush();
+        }
+    }
+}

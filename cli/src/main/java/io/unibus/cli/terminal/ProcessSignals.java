@@ -1,0 +1,36 @@
+package io.unibus.cli.terminal;
+
+import java.lang.reflect.Proxy;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles signals that would otherwise end the Java machine. Uses reflection, because the platform's only API for signals is
+ * the unsupported package {@code sun.misc}.
+ */
+public final class ProcessSignals {
+    private static final Logger log = LoggerFactory.getLogger(ProcessSignals.class);
+
+    private ProcessSignals() {}
+
+    /**
+     * Runs an action at each such signal from now on, in a thread of the platform.
+     *
+     * @param name without SIG, like {@code HUP}
+     */
+    public static void handle(String name, Runnable action) {
+        try {
+            Class<?> signal = Class.forName("sun.misc.Signal");
+            Class<?> handler = Class.forName("sun.misc.SignalHandler");
+            Object runsAction = Proxy.newProxyInstance(
+                    ProcessSignals.class.getClassLoader(), new Class<?>[] {handler}, (proxy, method, arguments) -> {
+                        action.run();
+                        return null;
+                    });
+            signal.getMethod("handle", signal, handler)
+                    .invoke(null, signal.getConstructor(String.class).newInstance(name), runsAction);
+        } catch (ReflectiveOperationException e) {
+            log.debug("SIG{} cannot be handled on this platform, and ends the process", name, e);
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.unibus.cli.peer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LineReaderTest {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 7, 1000})
+    void linesAreTheSameHoweverTheBytesArrive(int bytesPerRead) throws IOException {
+        assertThat(lines("", bytesPerRead)).isEmpty();
+        assertThat(lines("a\n\nb\r\nc\rd\nK\u00f6ln", bytesPerRead))
+                .containsExactly("1 a", "2 ", "3 b", "4 c\rd", "5 K\u00f6ln");
+        assertThat(lines("1234\n1234\r\n12345\n123456\n1234567890123\nlast\n", bytesPerRead))
+                .containsExactly("1 1234", "2 1234", "3 too long", "4 too long", "5 too long", "6 last");
+        assertThat(lines("a\n1234567890", bytesPerRead)).containsExactly("1 a", "2 too long");
+    }
+
+    @Test
+    void lineWithoutAnEndIsRefusedAtTheLimit() throws IOException {
+        InputStream endless = new InputStream() {
+            @Override
+            public int read() {
+                return 0;
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) {
+                Arrays.fill(bytes, offset, offset + length, (byte) 0);
+                return length;
+            }
+        };
+        assertThat(new LineReader(endless, 100_000).next()).contains(new LineReader.TooLong(1));
+    }
+
+    private static List<String> lines(String input, int bytesPerRead) throws IOException {
+        InputStream slow = new ByteArrayInputStream(input.getBytes(ISO_8859_1)) {
+            @Override
+            public synchronized int read(byte[] bytes, int offset, int length) {
+                return super.read(bytes, offset, Math.min(length, bytesPerRead));
+            }
+        };
+        LineReader reader = new LineReader(slow, 4);
+        List<String> lines = new ArrayList<>();
+        for (Optional<LineReader.Line> line = reader.next(); line.isPresent(); line = reader.next()) {
+            lines.add(line.get().number() + " "
+                    + (line.get() instanceof LineReader.Whole whole
+                            ? new String(whole.bytes(), ISO_8859_1)
+                            : "too long"));
+        }
+        return lines;
+    }
+}

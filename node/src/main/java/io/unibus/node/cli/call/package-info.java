@@ -1,5 +1,0 @@
-/** The commands for calls, presence and jobs. They use only the public API of the client. */
-@NullMarked
-package io.unibus.node.cli.call;
-
-import org.jspecify.annotations.NullMarked;

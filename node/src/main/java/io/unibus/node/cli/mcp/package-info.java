@@ -1,5 +1,0 @@
-/** The commands for the Model Context Protocol. They use only the public API of the client. */
-@NullMarked
-package io.unibus.node.cli.mcp;
-
-import org.jspecify.annotations.NullMarked;

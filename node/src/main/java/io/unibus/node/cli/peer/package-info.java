@@ -1,5 +1,0 @@
-/** The commands of a peer: its identity, its rooms and their messages. */
-@NullMarked
-package io.unibus.node.cli.peer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,50 @@
+package io.unibus.node.cli.snapshot;
+
+import io.unibus.node.history.HistoryImport;
+import io.unibus.node.snapshot.HistorySnapshot;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.SnapshotException;
+import io.unibus.store.snapshot.SnapshotFile;
+import io.unibus.store.snapshot.SnapshotHistory;
+import io.unibus.store.snapshot.SnapshotManifest;
+import io.unibus.store.snapshot.SnapshotSource;
+import io.unibus.store.snapshot.SnapshotSummary;
+import java.nio.file.Path;
+import java.util.Map;
+
+/** The new file of {@code snapshot export} or {@code rescue}. */
+record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption option, ProgressListener progress) {
+    record Written(SnapshotManifest manifest, MessageReport messages) {}
+
+    /** Writes the file. If it has histories and is not encrypted for another, reads it again and compares. */
+    Written write(SnapshotSource records, HistorySnapshot messages) {
+        Map<RoomId, HistoryPolicy> rooms = SnapshotHistory.policiesIn(records);
+        HistorySource histories = option.isLeftOut() ? HistorySource.NONE : messages.of(rooms);
+        SnapshotSummary summary = SnapshotFile.write(file, coding, records, histories, progress);
+        if (coding.equals(SnapshotFile.Coding.PLAIN) && !histories.histories().isEmpty()) {
+            requireWritten(summary);
+        }
+        return new Written(
+                summary.records(),
+                option.isLeftOut()
+                        ? MessageReport.left(rooms.size(), messages.count(rooms))
+                        : MessageReport.of(
+                                        "copied",
+                                        rooms.size(),
+                                        summary.histories().histories(),
+                                        new HistoryImport.Counts(
+                                                summary.histories().messages(), 0, 0, summary.oversized()))
+                                .with(summary.failures()));
+    }
+
+    private void requireWritten(SnapshotSummary summary) {
+        try (SnapshotFile read = SnapshotFile.open(file, coding, progress)) {
+            if (!read.summary().hasSameContentAs(summary)) {
+                throw new SnapshotException(file + " is not what was written: delete it, and take the snapshot again");
+            }
+        }
+    }
+}

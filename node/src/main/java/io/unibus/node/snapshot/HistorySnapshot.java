@@ -1,0 +1,59 @@
+package io.unibus.node.snapshot;
+
+import io.unibus.cli.program.FatalException;
+import io.unibus.node.history.HistoryExport;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.errors.StoreException;
+import io.unibus.store.snapshot.HistorySource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * The histories of a node or cluster at one moment. Take it before the snapshot of the rooms, which then has the keys of
+ * all its messages. A failure to take it counts only if a room turns out to have a history: the bus of 0.0 has no
+ * account for them. Closed by whoever took it.
+ */
+public final class HistorySnapshot implements AutoCloseable {
+    private Optional<HistoryAccount> account = Optional.empty();
+    private Optional<HistoryExport> export = Optional.empty();
+    private Optional<RuntimeException> failure = Optional.empty();
+
+    private HistorySnapshot() {}
+
+    /** @param opening returns empty where there are no histories */
+    public static HistorySnapshot take(Supplier<Optional<HistoryAccount>> opening) {
+        HistorySnapshot snapshot = new HistorySnapshot();
+        try {
+            snapshot.account = opening.get();
+            snapshot.export = snapshot.account.map(HistoryExport::begin);
+        } catch (FatalException | StoreException e) {
+            snapshot.failure = Optional.of(e);
+        }
+        return snapshot;
+    }
+
+    /** Returns the histories of the given rooms, as far as there were any and they can be read. */
+    public HistorySource of(Map<RoomId, HistoryPolicy> rooms) {
+        if (!rooms.isEmpty() && failure.isPresent()) {
+            throw failure.get();
+        }
+        return export.map(histories -> histories.readableOf(rooms)).orElse(HistorySource.NONE);
+    }
+
+    /** Returns the number of messages in the histories of the given rooms; empty if that is unknown. */
+    public OptionalLong count(Map<RoomId, HistoryPolicy> rooms) {
+        return rooms.isEmpty()
+                        || export.filter(histories -> histories.canRead(rooms.keySet()))
+                                .isPresent()
+                ? OptionalLong.of(of(rooms).count())
+                : OptionalLong.empty();
+    }
+
+    @Override
+    public void close() {
+        account.ifPresent(HistoryAccount::close);
+    }
+}

@@ -1,0 +1,71 @@
+package io.unibus.node.snapshot;
+
+import io.unibus.node.bus.NodeBus;
+import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.StoreKind;
+import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.SnapshotFile;
+import io.unibus.store.snapshot.SnapshotHistory;
+import io.unibus.store.snapshot.SnapshotSource;
+import io.unibus.store.snapshot.SnapshotSummary;
+import io.unibus.store.sqlite.SqliteLibrary;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.inject.Inject;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes snapshots of a running node, with the histories of its rooms, in bounded memory. Thread-safe. */
+public final class NodeSnapshots {
+    private static final Logger log = LoggerFactory.getLogger(NodeSnapshots.class);
+
+    private final NodeConfig config;
+    private final NodeBus bus;
+
+    @Inject
+    NodeSnapshots(NodeConfig config, NodeBus bus) {
+        this.config = config;
+        this.bus = bus;
+    }
+
+    /**
+     * Writes a snapshot to a stream, which stays open.
+     *
+     * @param progress may throw to end the work
+     * @throws io.unibus.store.errors.StoreException when the records or the list of histories cannot be read now
+     */
+    public void write(OutputStream out, ProgressListener progress) throws IOException {
+        try (HistorySnapshot histories = HistorySnapshot.take(() -> Optional.of(HistoryAccount.of(bus)))) {
+            SnapshotSummary written = readRecords(records -> {
+                try {
+                    return SnapshotFile.write(
+                            out,
+                            SnapshotFile.Coding.PLAIN,
+                            records,
+                            histories.of(SnapshotHistory.policiesIn(records)),
+                            progress);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+            if (written.oversized() > 0) {
+                log.warn("the backup leaves out {} messages of more than 1 MiB", written.oversized());
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private <T> T readRecords(Function<SnapshotSource, T> work) {
+        if (config.store() == StoreKind.KV) {
+            SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
+            return SnapshotStores.readCluster(bus.controlConnection(), work);
+        }
+        try (SnapshotSource records = SnapshotStores.ofDatabase(config.dataDir().resolve("unibus.db"))) {
+            return work.apply(records);
+        }
+    }
+}

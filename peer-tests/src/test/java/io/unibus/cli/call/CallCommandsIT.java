@@ -1,0 +1,220 @@
+package io.unibus.cli.call;
+
+import static io.unibus.cli.call.ServiceScene.awaitGone;
+import static io.unibus.cli.call.ServiceScene.exitCode;
+import static io.unibus.cli.call.ServiceScene.lines;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.node.cli.CommandRun;
+import io.unibus.protocol.JsonObject;
+import java.io.BufferedReader;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs {@code serve}, {@code call}, {@code who} and {@code job} against a node, as processes where signals or pipes matter. */
+@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("NullAway.Init")
+@Tag("long")
+final class CallCommandsIT {
+    private static ServiceScene scene;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        scene = new ServiceScene(directory);
+    }
+
+    @AfterAll
+    static void stop() {
+        scene.close();
+    }
+
+    @Test
+    void fileIsHashedAndAStoppedCallerLeavesNoChild() throws Exception {
+        Process serve = scene.serve("sum", "--allow Alice", "echo $$; exec sha256sum");
+        byte[] file = new byte[5 << 20];
+        new Random(1).nextBytes(file);
+        Process whole = scene.start("alice", "call team sum --from Bob");
+        try (OutputStream input = whole.getOutputStream()) {
+            input.write(file);
+        }
+        assertThat(new String(whole.getInputStream().readAllBytes(), UTF_8))
+                .endsWith(HexFormat.of()
+                                .formatHex(MessageDigest.getInstance("SHA-256").digest(file)) + "  -\n");
+        assertThat(exitCode(whole)).isZero();
+        assertThat(scene.run("bob", "call team sum x").err()).endsWith("(not-allowed)\n");
+
+        Process stopped = scene.start("alice", "call team sum");
+        String child = lines(stopped.getInputStream()).readLine();
+        stopped.toHandle().destroy();
+
+        assertThat(exitCode(stopped)).isEqualTo(143);
+        assertThat(stopped.getErrorStream()).isEmpty();
+        awaitGone(child);
+        serve.toHandle().destroy();
+        assertThat(exitCode(serve)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--raw", "--json"})
+    void messageCannotControlATerminal(String format) throws Exception {
+        List<String> onTerminal =
+                List.of("bash", "-c", "SHELL=$BASH exec script -qec \"exec $(printf '%q ' \"$@\")\" /dev/null", "bash");
+        Process listen = scene.startBy(onTerminal, "alice", "listen team --count 1 " + format);
+        BufferedReader terminal = lines(listen.getInputStream());
+        assertThat(terminal.lines().anyMatch(line -> line.startsWith("listening to")))
+                .isTrue();
+
+        var unused = scene.bob.publish("a\u001b[2J\u009bb");
+
+        assertThat(terminal.readLine()).containsIgnoringCase("a\\u001b[2J\\u009bb");
+        assertThat(exitCode(listen)).isZero();
+    }
+
+    @Test
+    void commandGetsTheLocaleThatTheLauncherHasReplaced() throws Exception {
+        List<String> launcher = List.of("sh", "-c", "LC_ALL=C.UTF-8 exec \"$0\" -Dunibus.user.LC_ALL=C \"$@\"");
+        Process serve = scene.startBy(launcher, "bob", "serve team locale", "--", "printenv", "LC_ALL");
+        assertThat(serve.errorReader(UTF_8).readLine()).startsWith("serving");
+
+        assertThat(scene.alice.request(CallRequest.to("locale")).text()).isEqualTo("C\n");
+
+        serve.toHandle().destroy();
+        assertThat(exitCode(serve)).isZero();
+    }
+
+    @Test
+    void sigtermLetsACallFinish() throws Exception {
+        Process serve = scene.serve("slow", "", "echo begun; cat");
+        OutgoingCall call = scene.alice.call("slow");
+        BufferedReader reply = lines(call.input());
+        assertThat(reply.readLine()).isEqualTo("begun");
+
+        serve.toHandle().destroy();
+
+        assertThat(serve.errorReader(UTF_8).readLine()).contains("finishing what runs, for at most 30 s");
+        call.send("late");
+        call.finish();
+        assertThat(reply.lines()).containsExactly("late");
+        assertThat(exitCode(serve)).isZero();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void endOfTheGraceCancelsCallsAndEndsTheirProcesses() throws Exception {
+        Process serve = scene.serve("endless", "--grace 0s", "sleep 300 & echo $$ $!; wait");
+        OutgoingCall call = scene.alice.stream("endless", "");
+        String pids = call.next().orElseThrow().text().strip();
+
+        serve.toHandle().destroy();
+
+        assertThat(exitCode(serve)).isZero();
+        assertThat(catchThrowableOfType(CallException.class, call::next).code()).isEqualTo(CallException.CANCELLED);
+        awaitGone(pids);
+    }
+
+    @Test
+    void killedServeTakesItsProcessesAlong() throws Exception {
+        Process serve = scene.serve("doomed", "", "echo $$ $(setsid sleep 300 >/dev/null & echo $!); exec sleep 300");
+        try (OutgoingCall call = scene.alice.stream("doomed", "")) {
+            String pids = lines(call.input()).readLine();
+
+            serve.destroyForcibly();
+
+            awaitGone(pids);
+        }
+    }
+
+    @Test
+    void closedInputIsAnEmptyBodyAndAClosedOutputCancels() throws Exception {
+        CountDownLatch ended = new CountDownLatch(1);
+        ServiceHandle service = scene.bob.serve("count", call -> {
+            call.send(call.bytes().length + "\n");
+            try {
+                ended.await();
+            } finally {
+                ended.countDown();
+            }
+        });
+        Process call = scene.startBy(List.of("sh", "-c", "exec \"$@\" <&-", "sh"), "alice", "call team count");
+        assertThat(lines(call.getInputStream()).readLine()).isEqualTo("0");
+
+        call.getInputStream().close();
+
+        assertThat(exitCode(call)).isEqualTo(1);
+        assertThat(call.getErrorStream()).isEmpty();
+        assertThat(ended.await(10, TimeUnit.SECONDS)).isTrue();
+        service.close();
+    }
+
+    @Test
+    void jobsWaitForAWorkerAndAreListed() throws Exception {
+        String first = scene.run("alice", "job submit team shout --key one hello")
+                .out()
+                .strip();
+        assertThat(scene.run("alice", "job submit team shout --key one --wait --timeout 1s hello")
+                        .exitCode())
+                .isEqualTo(75);
+
+        Process serve = scene.serve(
+                "shout", "--jobs", "tr a-z A-Z | grep HELLO || exec yes; echo $JOB_ID $JOB_ATTEMPT $CALLER_NAME");
+
+        Process wait = scene.start("alice", "job submit team shout --key one --wait hello");
+        assertThat(lines(wait.getInputStream()).lines()).containsExactly("HELLO", first + " 1 Alice");
+        assertThat(exitCode(wait)).isZero();
+        CommandRun endless = scene.run("alice", "job submit team shout --wait bye");
+        assertThat(endless.err()).endsWith("(too-large)\n");
+        assertThat(endless.exitCode()).isEqualTo(1);
+        assertThat(JsonObject.parseArray(
+                        scene.run("bob", "job list team --json").out().getBytes(UTF_8)))
+                .extracting(job -> job.string("state").orElseThrow())
+                .containsExactly("done", "failed");
+        serve.toHandle().destroy();
+        assertThat(exitCode(serve)).isZero();
+    }
+
+    @Test
+    void exitCodeTellsWhetherToTryAgainAndTextsAreEscaped() {
+        ServiceOffer offer = ServiceOffer.named("one").concurrency(1).description("a\u001b[2J\u009bb");
+        ServiceHandle service = scene.bob.serve(offer, call -> {
+            if (call.next().orElseThrow().text().equals("fail")) {
+                throw new CallException(CallException.FAILED, "no\u001b[2J");
+            }
+            call.send("held");
+            call.bytes();
+        });
+        assertThat(scene.run("alice", "call team one fail"))
+                .isEqualTo(new CommandRun(1, "", "unibus: no\\u001b[2J (failed)\n"));
+        assertThat(scene.run("alice", "call team one fail --from Alice").exitCode())
+                .isEqualTo(69);
+        assertThat(scene.run("alice", "call team one fail --from Eve").err())
+                .contains("no member of the room has the signed name Eve");
+        try (OutgoingCall holder = scene.alice.call(CallRequest.to("one").text("hold"))) {
+            assertThat(holder.next()).isPresent();
+            assertThat(scene.run("alice", "call team one fail").exitCode()).isEqualTo(75);
+        }
+        assertThat(scene.run("alice", "who team").out())
+                .containsPattern("Bob +[0-9a-f]{8} +one +1 call +a\\\\u001b\\[2J\\\\u009bb\n");
+        service.close();
+    }
+}

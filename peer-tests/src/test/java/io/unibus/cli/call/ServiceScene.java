@@ -1,0 +1,127 @@
+package io.unibus.cli.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.node.TestNode;
+import io.unibus.node.cli.CommandRun;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.MemberName;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** A node with the room {@code team} of Alice and Bob, a client of each, and their commands. Closing it ends all of them. */
+public final class ServiceScene implements AutoCloseable {
+    public static final Duration SOON = Duration.ofSeconds(30);
+
+    public final BusRoom alice;
+    public final BusRoom bob;
+
+    private final Path directory;
+    private final TestNode node;
+    private final List<UnibusClient> clients = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
+
+    public ServiceScene(Path directory) {
+        this.directory = directory;
+        this.node = TestNode.start(directory.resolve("data"), Map.of());
+        UnibusClient owner = connect("alice");
+        UnibusClient guest = connect("bob");
+        RoomPolicy policy = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20));
+        alice = owner.createRoom(Optional.of(new Subject("team")), policy, Optional.of(new MemberName("Alice")));
+        alice.invite(guest.endpoint(), "Bob");
+        bob = guest.room(alice.id());
+    }
+
+    private UnibusClient connect(String person) {
+        UnibusClient client = UnibusClient.builder(node.http())
+                .identity(Identity.create(directory.resolve(person + ".seed")))
+                .stateless()
+                .connect();
+        clients.add(client);
+        return client;
+    }
+
+    /** Runs a command in this process. */
+    public CommandRun run(String person, String words) {
+        return CommandRun.of(words(person, words));
+    }
+
+    /** Starts a command as a process. */
+    public Process start(String person, String words, String... more) throws IOException {
+        return startBy(List.of(), person, words, more);
+    }
+
+    /** Starts a command as the last arguments of another. */
+    Process startBy(List<String> launcher, String person, String words, String... more) throws IOException {
+        List<String> command = new ArrayList<>(launcher);
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "io.unibus.node.cli.Main"));
+        command.addAll(words(person, words));
+        command.addAll(List.of(more));
+        Process process = new ProcessBuilder(command).start();
+        processes.add(process);
+        return process;
+    }
+
+    /** Starts {@code serve} as Bob with a script, and returns when it serves. */
+    Process serve(String service, String options, String script) throws IOException {
+        Process serve = start("bob", "serve team " + service + " " + options, "--", "sh", "-c", script);
+        assertThat(serve.errorReader(StandardCharsets.UTF_8).readLine()).isEqualTo("serving " + service + " in team");
+        return serve;
+    }
+
+    private List<String> words(String person, String command) {
+        return List.of(
+                (command + " --url " + node.http() + " --identity " + directory.resolve(person + ".seed")).split(" +"));
+    }
+
+    public static int exitCode(Process process) throws InterruptedException {
+        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS))
+                .as("has ended")
+                .isTrue();
+        return process.exitValue();
+    }
+
+    static BufferedReader lines(InputStream bytes) {
+        return new BufferedReader(new InputStreamReader(bytes, StandardCharsets.UTF_8));
+    }
+
+    /** Waits until the processes whose pids a line has are gone, or zombies. */
+    public static void awaitGone(String pids) throws InterruptedException {
+        assertThat(pids).matches("\\d+( \\d+)*");
+        long deadline = System.nanoTime() + SOON.toNanos();
+        for (String pid : pids.split(" ", -1)) {
+            while (ProcessHandle.of(Long.parseLong(pid))
+                    .flatMap(process -> process.info().command())
+                    .isPresent()) {
+                assertThat(System.nanoTime() - deadline)
+                        .as("process %s of %s lives", pid, pids)
+                        .isNegative();
+                Thread.sleep(10);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(Process::destroyForcibly);
+        clients.forEach(UnibusClient::close);
+        node.close();
+    }
+}

@@ -1,0 +1,199 @@
+package io.unibus.cli.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.api.GatewayDescription;
+import io.unibus.client.BusRoom;
+import io.unibus.client.ClientListener;
+import io.unibus.client.Identity;
+import io.unibus.client.MessageLoss;
+import io.unibus.client.RefusedFrame;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.UnibusClientBuilder;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.gateway.Gateway;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.stdio.StdioServer;
+import io.unibus.node.TestNode;
+import io.unibus.node.cli.CommandRun;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.chain.ChainMember;
+import io.unibus.protocol.frame.FrameRefusal;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.Pipe;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Makes each operation, field and event of {@code api/gateway.txt} occur at a real gateway. Extend it with that file. */
+@Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+final class GatewayApiIT {
+    private static final String ROOM = "'room':'team'";
+
+    private final CompletableFuture<ClientListener> listener = new CompletableFuture<>();
+
+    @Test
+    void gatewayHasExactlyTheDescribedFields(@TempDir Path directory) throws Exception {
+        Pipe in = Pipe.open();
+        Pipe out = Pipe.open();
+        try (TestNode node = TestNode.start(directory.resolve("data"), Map.of());
+                UnibusClient bob = newPeer(node, directory.resolve("bob.seed")).connect();
+                OutputStream responses = Channels.newOutputStream(out.sink())) {
+            Gateway gateway = Gateway.start("test", given -> {
+                listener.complete(given);
+                return newPeer(node, directory.resolve("alice.seed"))
+                        .listener(given)
+                        .connect();
+            });
+            Thread server = new Thread(new StdioServer(gateway, Channels.newInputStream(in.source()), responses)::run);
+            server.start();
+            try (PipeProgram pipes =
+                    new PipeProgram(Channels.newOutputStream(in.sink()), Channels.newInputStream(out.source()))) {
+                DescribedProgram alice = new DescribedProgram(pipes, GatewayDescription.read());
+
+                useAll(alice, bob, directory.resolve("data"));
+
+                alice.assertAllOccurred();
+            } finally {
+                server.join();
+            }
+        }
+    }
+
+    private static UnibusClientBuilder newPeer(TestNode node, Path seed) {
+        Identity.create(seed);
+        return UnibusClient.builder(node.http()).identity(seed);
+    }
+
+    private void useAll(DescribedProgram alice, UnibusClient bob, Path data) throws Exception {
+        Endpoint endpoint = Endpoint.parse(alice.ask("hello", "").requiredText("endpoint"));
+        CommandRun added = CommandRun.of("user add " + endpoint.nkey() + " --handle alice --admin --data-dir " + data);
+        assertThat(added.exitCode()).as(added.err()).isZero();
+        alice.ask("rooms.create", "'subject':'team','name':'Alice','history':true");
+        alice.ask(
+                "members.invite",
+                ROOM + ",'name':'Bob','endpoint':'" + bob.endpoint().nkey() + "'");
+        BusRoom team = bob.room("team");
+        useMessages(alice, team.id());
+        makeCalls(alice, team);
+        serveCalls(alice, team);
+        useJobs(alice);
+        useInvitationStrings(alice);
+        manageRooms(alice, bob.endpoint());
+        Json events = alice.open("events", "");
+        BusRoom other = bob.createRoom();
+        other.invite(endpoint);
+        alice.eventsUntil(events, "invitation");
+        alice.ask("invitations.list", "");
+        alice.ask("invitations.accept", "'from':['" + bob.endpoint().nkey() + "']");
+        alice.eventsUntil(events, "room-joined");
+        alice.ask("rooms.leave", "'room':'" + other.id().value() + "'");
+        reportEvents(listener.join(), other.id(), bob.endpoint());
+        alice.eventsUntil(events, "handler-failed");
+    }
+
+    private void useMessages(DescribedProgram alice, RoomId room) throws Exception {
+        alice.open("subscribe", ROOM + ",'from':'now'");
+        Json stream = alice.open("subscribe", ROOM);
+        listener.join().onLoss(new MessageLoss(room, MessageLoss.Cause.EXPIRED, 1));
+        alice.ask("publish", ROOM + ",'text':'hi'");
+        alice.ask("publish", ROOM + ",'data':'AA'");
+        alice.item(stream);
+        alice.ask("ack", "'seq':1,'stream':" + stream);
+        alice.ask("cancel", "'stream':" + stream);
+        alice.ask("page", ROOM);
+        alice.item(alice.open("history", ROOM));
+        Json history = alice.open("history", ROOM + ",'from':'beginning','limit':1");
+        alice.item(history);
+        alice.result(history);
+    }
+
+    private static void makeCalls(DescribedProgram alice, BusRoom ofBob) throws Exception {
+        ofBob.serve("greet", call -> call.reply("hi"));
+        alice.ask("request", ROOM + ",'service':'greet'");
+        Json call = alice.open("call", ROOM + ",'service':'greet'");
+        alice.item(call);
+        alice.result(call);
+        alice.ask("present", ROOM);
+        alice.item(alice.open("presence", ROOM));
+    }
+
+    private static void serveCalls(DescribedProgram alice, BusRoom ofBob) throws Exception {
+        Json service = alice.open("serve", ROOM + ",'service':'ask'");
+        try (OutgoingCall call = ofBob.stream(CallRequest.to("ask").text("hi").timeout(Duration.ofMinutes(1)))) {
+            Json incoming = alice.item(service).get("stream").orElseThrow();
+            alice.item(incoming);
+            alice.notification(incoming, "end");
+            alice.ask("send", "'text':'hi','stream':" + incoming);
+            alice.ask("send", "'data':'AA','stream':" + incoming);
+            call.cancel();
+            alice.notification(incoming, "cancelled");
+        }
+    }
+
+    private static void useJobs(DescribedProgram alice) throws Exception {
+        String service = ROOM + ",'service':'sum'";
+        Json work = alice.open("work", service);
+        String done = ROOM + "," + idOf(alice.ask("jobs.submit", service));
+        alice.ask("finish", "'stream':" + alice.item(work).get("stream").orElseThrow());
+        alice.ask("jobs.wait", done);
+        String failed = ROOM + "," + idOf(alice.ask("jobs.submit", service + ",'key':'second'"));
+        alice.ask(
+                "finish",
+                "'error':{},'stream':" + alice.item(work).get("stream").orElseThrow());
+        alice.error(alice.begin("jobs.wait", failed));
+        alice.ask("jobs.get", failed);
+        alice.ask("jobs.list", ROOM);
+    }
+
+    private static void useInvitationStrings(DescribedProgram alice) throws Exception {
+        alice.ask("strings.create", "'name':'carol'");
+        alice.ask("strings.revoke", idOf(alice.ask("strings.create", ROOM + ",'name':'dave'")));
+        alice.ask("strings.list", "");
+    }
+
+    private static void manageRooms(DescribedProgram alice, Endpoint bob) throws Exception {
+        String room = "'room':" + alice.ask("rooms.create", "").get("room_id").orElseThrow();
+        alice.ask("rooms.join", room);
+        alice.ask("rooms.list", "");
+        alice.ask("members.invite", room + ",'endpoint':'" + bob.nkey() + "'");
+        alice.ask("members.list", room);
+        alice.ask("members.remove", room + ",'endpoint':'" + bob.nkey() + "'");
+        alice.ask("rooms.rekey", room);
+        alice.ask("rooms.delete", room);
+        alice.error(alice.begin("rooms.join", "'room':'unknown'"));
+    }
+
+    /** Reports events in place of the client, which would need a broken bus for most of them. */
+    private static void reportEvents(ClientListener gateway, RoomId room, Endpoint peer) {
+        ChainMember member = new ChainMember(peer, MemberRole.MEMBER, Optional.empty());
+        gateway.onDisconnected("test");
+        gateway.onConnected("node-1");
+        gateway.onMemberJoined(room, member);
+        gateway.onMemberRevoked(room, member);
+        gateway.onMemberRemoved(room, peer, peer);
+        gateway.onRekeyDue(room);
+        gateway.onLoss(new MessageLoss(room, MessageLoss.Cause.ROLLED_BACK, 1));
+        gateway.onMissing(room, peer, 1);
+        gateway.onRefused(new RefusedFrame(room, FrameRefusal.REPLAYED, Optional.of(peer), "test"));
+        gateway.onRoomDenied(room);
+        gateway.onRoomBroken(room, new UnreachableException("test"));
+        gateway.onRoomLeft(room);
+        gateway.onHandlerFailed(room, new IllegalStateException("test"));
+    }
+
+    private static String idOf(JsonMap value) {
+        return "'id':" + value.get("id").orElseThrow();
+    }
+}

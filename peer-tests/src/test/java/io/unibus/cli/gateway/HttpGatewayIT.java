@@ -1,0 +1,291 @@
+package io.unibus.cli.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.cli.call.ServiceScene;
+import io.unibus.cli.gateway.DescribedGateway.Events;
+import io.unibus.client.CallException;
+import io.unibus.client.Identity;
+import io.unibus.client.call.CallRequest;
+import io.unibus.gateway.Operations;
+import io.unibus.gateway.http.Route;
+import io.unibus.gateway.json.JsonMap;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+@Tag("long")
+@Timeout(60)
+@SuppressWarnings({"NullAway.Init", "try"})
+class HttpGatewayIT {
+    @TempDir
+    static Path directory;
+
+    private static ServiceScene scene;
+    private static DescribedGateway bob;
+
+    @BeforeAll
+    static void start() throws IOException {
+        scene = new ServiceScene(directory);
+        Path token = directory.resolve("token");
+        String ready = scene.start(
+                        "bob",
+                        "gateway --http 127.0.0.1:0 --token-file " + token + " --state " + directory.resolve("state"))
+                .inputReader(UTF_8)
+                .readLine();
+        assertThat(ready).matches("gateway ready http=http://127.0.0.1:\\d+");
+        assertThat(Files.getPosixFilePermissions(token)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        bob = new DescribedGateway(
+                ready.split("=", 2)[1], Files.readString(token).strip());
+    }
+
+    @AfterAll
+    static void stop() {
+        scene.close();
+    }
+
+    @Test
+    void everyOperationHasARouteThatIsDescribed() {
+        Set<String> operations = Operations.names();
+        operations.addAll(List.of("ack", "send", "finish", "cancel"));
+        assertThat(Route.ALL).map(Route::operation).containsExactlyInAnyOrderElementsOf(operations);
+        assertThat(bob.description.findValues("operationId")).hasSameSizeAs(Route.ALL);
+        for (Route route : Route.ALL) {
+            JsonNode described = bob.operation(route);
+            assertThat(described.path("operationId").asString()).isEqualTo(route.operation());
+            assertThat(described.has("requestBody")).isEqualTo(route.body() != Route.Body.NONE);
+            assertThat(described.path("parameters").values().stream()
+                            .map(ref -> bob.description.at(
+                                    ref.path("$ref").asString().substring(1)))
+                            .filter(parameter -> parameter.path("in").asString().equals("query"))
+                            .map(parameter -> parameter.path("name").asString()))
+                    .containsExactlyElementsOf(route.query());
+        }
+    }
+
+    @Test
+    void roomIsRunOverHttp() throws IOException {
+        String alice = Identity.load(directory.resolve("alice.seed")).endpoint().nkey();
+        bob.ok("GET /hello");
+        try (Events events = bob.events("GET /events")) {
+            bob.ok("POST /rooms", "{\"subject\":\"own\",\"history\":true}");
+            assertThat(events.next("message").text("kind")).isPresent();
+        }
+        bob.ok("POST /rooms/own/join");
+        bob.ok("POST /rooms/own/members", "{\"endpoint\":\"" + alice + "\",\"name\":\"Alice\"}");
+        assertThat(bob.ok("GET /rooms/own/members").array("members")).hasSize(2);
+        bob.ok("POST /rooms/own/rekey");
+        bob.ok("DELETE /rooms/own/members/" + alice);
+        assertThat(bob.ok("GET /rooms").toString()).contains("\"own\"");
+        bob.ok("GET /invitations");
+        bob.ok("POST /invitations/accept", "{\"from\":[\"" + alice + "\"]}");
+        bob.ok("DELETE /rooms/own");
+    }
+
+    @Test
+    void subscriptionResumesBetweenMessagesThatShareAPosition() throws IOException {
+        List<JsonMap> seen = new ArrayList<>();
+        try (Events first = bob.events("GET /rooms/team/messages")) {
+            IntStream.range(0, 300)
+                    .mapToObj(i -> scene.alice.publish("m" + i))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            for (int i = 0; i < 300; i++) {
+                seen.add(first.item());
+            }
+            assertThat(first.lastId).isEqualTo(seen.get(299).requiredText("cursor"));
+        }
+        int second = IntStream.range(0, 300)
+                .filter(i -> seen.get(i).requiredInteger("index") == 1)
+                .findFirst()
+                .orElseThrow();
+        String last = seen.get(second - 1).requiredText("cursor");
+        try (Events again = bob.events("GET /rooms/team/messages?from=beginning", "Last-Event-ID", last)) {
+            assertThat(again.item().text("text")).contains("m" + second);
+        }
+        try (Events past = bob.events("GET /rooms/team/history?limit=1&after=" + last)) {
+            assertThat(past.item().text("text")).contains("m" + second);
+            past.next("result");
+        }
+    }
+
+    @Test
+    void readerThatReconnectsBeforeItsFirstMessageMissesNothing() throws IOException {
+        for (String route : List.of("messages", "messages?from=now", "history?from=now")) {
+            String request = "GET /rooms/team/" + route;
+            scene.alice.publish("earlier").join();
+            String start;
+            try (Events first = bob.events(request)) {
+                start = first.lastId;
+            }
+            scene.alice.publish("meanwhile").join();
+
+            try (Events again = bob.events(request, "Last-Event-ID", start)) {
+                assertThat(again.lastId).as(route).isNotEmpty().isEqualTo(start);
+                assertThat(again.item().text("text")).as(route).contains("meanwhile");
+            }
+        }
+    }
+
+    @Test
+    void savedPositionMovesOnlyByConfirmation() throws IOException {
+        try (Events first = bob.events("GET /rooms/team/messages?saved=bot")) {
+            bob.ok("POST /rooms/team/messages", "a=b c+ü");
+            bob.ok("POST /rooms/team/messages", "two");
+            JsonMap one = first.item();
+            assertThat(one.toString()).contains("\"type\":\"text/plain\",\"text\":\"a=b c+ü\"");
+            first.item();
+            bob.ok("POST " + first.path + "/ack?seq=" + one.requiredInteger("seq"));
+            bob.ok("DELETE " + first.path);
+            assertThat(first.next("error").text("code")).contains("cancelled");
+        }
+        try (Events again = bob.events("GET /rooms/team/messages?saved=bot")) {
+            assertThat(again.item().text("text")).contains("two");
+        }
+    }
+
+    @Test
+    void bytesKeepTheirType() throws IOException {
+        assertThat(bob.send("POST /rooms/team/messages", new byte[] {-1, 0}, "Content-Type", "image/png")
+                        .getResponseCode())
+                .isEqualTo(200);
+        assertThat(bob.ok("GET /rooms/team/page?limit=1").toString())
+                .contains("\"type\":\"image/png\",\"data\":\"_wA\"");
+    }
+
+    @Test
+    void callStreamsAtOnceAndItsLateFailureIsNoSuccess() throws Exception {
+        Semaphore step = new Semaphore(0);
+        Semaphore cancelled = new Semaphore(0);
+        try (var unused = scene.alice.serve("slow", call -> {
+            call.send("1");
+            try {
+                step.acquire();
+            } catch (InterruptedException e) {
+                cancelled.release();
+            }
+            throw new CallException("broke", "it broke");
+        })) {
+            HttpURLConnection closed = bob.send("POST /rooms/team/calls/slow", "");
+            assertThat(closed.getInputStream().read()).isEqualTo('1');
+            closed.disconnect();
+            assertThat(cancelled.tryAcquire(20, SECONDS)).isTrue();
+
+            InputStream failing = bob.send("POST /rooms/team/calls/slow", "").getInputStream();
+            assertThat(failing.read()).isEqualTo('1');
+            step.release();
+            assertThatThrownBy(failing::read).hasMessageContaining("Premature EOF");
+        }
+    }
+
+    @Test
+    void writtenPartsFreeTheirSpaceAndOneBeyondTheHeapIsRefused() throws IOException {
+        String part = "x".repeat(2 << 20);
+        try (var unused =
+                        scene.alice.serve("large", call -> IntStream.range(0, 5).forEach(i -> call.send(part)));
+                var unusedToo = scene.alice.serve("largest", call -> call.send(part.repeat(8)));
+                InputStream parts = bob.send("POST /rooms/team/calls/large", "").getInputStream()) {
+            assertThat(parts.transferTo(OutputStream.nullOutputStream())).isEqualTo(5L * part.length());
+            assertThat(bob.refusal("POST /rooms/team/requests/largest", "")).endsWith("too-large");
+        }
+    }
+
+    @Test
+    void callIsServedOverHttp() throws Exception {
+        try (Events presence = bob.events("GET /rooms/team/presence");
+                Events service = bob.events("GET /rooms/team/serve/ask?concurrency=2")) {
+            var reply = scene.alice.requestAsync(CallRequest.to("ask").text("why?"));
+            String call = "/streams/" + service.item().requiredText("stream");
+            assertThat(service.next("part").text("text")).contains("why?");
+            service.next("end");
+            bob.ok("POST " + call + "/send", "be");
+            bob.ok("POST " + call + "/finish", "cause");
+            assertThat(reply.get().text()).isEqualTo("because");
+            presence.item();
+            assertThat(bob.ok("GET /rooms/team/present").array("instances")).isNotEmpty();
+
+            var refused = scene.alice.requestAsync(CallRequest.to("ask"));
+            bob.ok("POST /streams/" + service.item().requiredText("stream") + "/finish?error=tired", "not now");
+            assertThatThrownBy(refused::get).hasMessageContaining("not now");
+        }
+    }
+
+    @Test
+    void callGoesBothWays() throws IOException {
+        try (var unused = scene.alice.serve("echo", call -> call.forEach(part -> call.send(part.text())));
+                Events call = bob.events("POST /rooms/team/calls/echo?two_way=true")) {
+            bob.ok("POST " + call.path + "/send", "ping");
+            assertThat(call.item().text("text")).contains("ping");
+            bob.ok("POST " + call.path + "/finish");
+            call.next("result");
+            assertThat(bob.ok("POST /rooms/team/requests/echo", "whole").text("text"))
+                    .contains("whole");
+        }
+    }
+
+    @Test
+    void jobIsWorkedOverHttp() throws IOException {
+        try (Events worker = bob.events("GET /rooms/team/work/build")) {
+            String id = bob.ok("POST /rooms/team/jobs?service=build", "42").requiredText("id");
+            JsonMap job = worker.item();
+            assertThat(job.text("text")).contains("42");
+            bob.ok("POST /streams/" + job.requiredText("stream") + "/finish", "green");
+            assertThat(bob.ok("GET /rooms/team/jobs/" + id + "/result").text("text"))
+                    .contains("green");
+            assertThat(bob.ok("GET /rooms/team/jobs/" + id).text("state")).contains("done");
+            assertThat(bob.ok("GET /rooms/team/jobs").array("jobs")).hasSize(1);
+        }
+    }
+
+    @Test
+    void refusalsHaveCodesAndStatuses() throws IOException {
+        assertThat(bob.refusal("GET /rooms", "", "Authorization", "Bearer x")).isEqualTo("401 unauthorized");
+        assertThat(bob.refusal("GET /nothing", "")).isEqualTo("404 not-found");
+        assertThat(bob.refusal("PUT /rooms", "")).isEqualTo("405 method-not-allowed");
+        assertThat(bob.refusal("POST /rooms", "{")).isEqualTo("400 invalid-params");
+        assertThat(bob.refusal("GET /rooms/team/serve/x?alow=me", "")).isEqualTo("400 invalid-params");
+        assertThat(bob.refusal("GET /rooms/team/page?limit=many", "")).isEqualTo("400 invalid-params");
+        assertThat(bob.refusal("GET /rooms/none/messages", "")).isEqualTo("404 room-not-found");
+        assertThat(bob.refusal("POST /streams/old/ack?seq=1", "")).isEqualTo("404 unknown-stream");
+        assertThat(bob.refusal("POST /rooms/team/calls/nobody", "")).isEqualTo("503 no-worker");
+    }
+
+    @Test
+    void addressAndTokenFileAreChecked() throws IOException {
+        Path file = directory.resolve("saved");
+        assertThat(scene.run("bob", "gateway --http 0.0.0.0:0 --token-file " + file)
+                        .err())
+                .contains("not a loopback address");
+        assertThat(file).doesNotExist();
+        Files.writeString(file, "\"0123456789abcdef\"\r\n", UTF_16);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw-rw-"));
+        assertThatThrownBy(() -> TokenFile.open(file)).hasMessageContaining("chmod 600");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        assertThat(TokenFile.open(file)).isNotNull();
+        Files.writeString(file, "short");
+        assertThatThrownBy(() -> TokenFile.open(file))
+                .hasMessageContaining("16 to")
+                .hasMessageNotContaining("short");
+    }
+}

@@ -1,0 +1,343 @@
+package io.unibus.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
+import io.unibus.client.ClientListener;
+import io.unibus.client.Identity;
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.call.CallHandler;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.IncomingCall;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.call.PresenceEvent;
+import io.unibus.client.call.ServiceInfo;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.node.TestNode;
+import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.UserRole;
+import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.frame.MessageType;
+import java.io.ByteArrayInputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests calls and presence between real clients, on a node that lets only those in who are on its allowlist. */
+@Timeout(60)
+final class CallsIT {
+    private static final SecureRandom random = new SecureRandom();
+    private static final Duration SOON = Duration.ofSeconds(20);
+
+    private static TestNode node;
+
+    private final List<UnibusClient> clients = new ArrayList<>();
+    private final BlockingQueue<Throwable> handlerFailures = new LinkedBlockingQueue<>();
+    private final Identity alice = user("alice");
+    private final Identity bob = user("bob");
+    private BusRoom caller;
+    private BusRoom worker;
+
+    @BeforeAll
+    static void start(@TempDir Path dataDir) {
+        node = TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "enforce"));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @BeforeEach
+    void makeRoom() {
+        caller = connect(alice).createRoom();
+        caller.invite(bob.endpoint(), "Bob");
+        worker = connect(bob).room(caller.id());
+    }
+
+    @AfterEach
+    void close() {
+        clients.forEach(UnibusClient::close);
+    }
+
+    private static Identity user(String name) {
+        Identity identity = Identity.generate(random);
+        node.addUser(identity, name + Long.toUnsignedString(random.nextLong(), 36), UserRole.MEMBER);
+        return identity;
+    }
+
+    private UnibusClient connect(Identity identity) {
+        UnibusClient client = UnibusClient.builder(node.http())
+                .identity(identity)
+                .stateless()
+                .listener(new ClientListener() {
+                    @Override
+                    public void onHandlerFailed(RoomId room, Throwable failure) {
+                        handlerFailures.add(failure);
+                    }
+                })
+                .connect();
+        clients.add(client);
+        return client;
+    }
+
+    private static void assertFails(String code, CallException.Ran ran, Runnable call) {
+        CallException error = catchThrowableOfType(CallException.class, call::run);
+        assertThat(error).isNotNull();
+        assertThat(error.code()).as(error.getMessage()).isEqualTo(code);
+        assertThat(error.ran()).isEqualTo(ran);
+    }
+
+    private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
+        T next = queue.poll(SOON.toSeconds(), TimeUnit.SECONDS);
+        assertThat(next).isNotNull();
+        return next;
+    }
+
+    /** Returns a handler that sends a first part, blocks, and then reports how its call has ended. */
+    private static CallHandler blocking(BlockingQueue<String> ends) {
+        return call -> {
+            call.send("begun");
+            awaitEnd(call, ends);
+        };
+    }
+
+    private static void awaitEnd(IncomingCall call, BlockingQueue<String> ends) {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException e) {
+            ends.add(catchThrowableOfType(CallException.class, () -> call.send("late"))
+                    .code());
+        }
+    }
+
+    @Test
+    void requestHasAVerifiedCallerHeadersAndADeadline() {
+        worker.serve(
+                "who",
+                call -> call.reply(call.caller().endpoint() + " " + call.headers() + " " + call.text() + " "
+                        + call.timeLeft().orElseThrow().plusSeconds(20).toMinutes()));
+
+        CallReply reply = caller.request(
+                CallRequest.to("who").text("grüß").header("TraceParent", "00-1").timeout(Duration.ofMinutes(5)));
+
+        assertThat(reply.text()).isEqualTo(alice.endpoint() + " {traceparent=00-1} grüß 5");
+        assertThat(reply.type()).isEqualTo(MessageType.TEXT);
+        assertThat(reply.worker().endpoint()).isEqualTo(bob.endpoint());
+        assertThat(reply.worker().name()).contains(new MemberName("Bob"));
+    }
+
+    @Test
+    void callsInARowNeverFindTheOnlyPlaceTaken() {
+        worker.serve(ServiceOffer.named("echo").concurrency(1), call -> call.send(call.text()));
+        for (int i = 0; i < 500; i++) {
+            assertThat(caller.request("echo", "n" + i).text()).isEqualTo("n" + i);
+        }
+    }
+
+    @Test
+    void streamKeepsItsPartsOfAnySize() {
+        String large = "x".repeat(3 << 20);
+        worker.serve("ask", call -> List.of("a", "", large, call.text()).forEach(call::send));
+        List<String> parts = new ArrayList<>();
+        caller.stream("ask", large + "?").forEach(part -> parts.add(part.text()));
+        assertThat(parts.equals(List.of("a", "", large, large + "?"))).isTrue();
+    }
+
+    @Test
+    void twoWayCallAnswersEachPartAtOnce() {
+        worker.serve("upper", call -> call.forEach(part -> call.send(part.text().toUpperCase(Locale.ROOT))));
+        try (OutgoingCall call = caller.call("upper")) {
+            for (String word : List.of("one", "two")) {
+                call.send(word);
+                assertThat(call.next().orElseThrow().text()).isEqualTo(word.toUpperCase(Locale.ROOT));
+            }
+            call.finish();
+            assertThat(call.next()).isEmpty();
+        }
+    }
+
+    @Test
+    void bodyFlowsBothWaysAtOnce() throws Exception {
+        byte[] body = new byte[20 << 20];
+        new Random(1).nextBytes(body);
+        worker.serve("cat", call -> call.input().transferTo(call.output()));
+        MessageDigest digest = MessageDigest.getInstance("SHA-256");
+        try (OutgoingCall call = caller.stream(CallRequest.to("cat").body(new ByteArrayInputStream(body)))) {
+            new DigestInputStream(call.input(), digest).transferTo(OutputStream.nullOutputStream());
+        }
+        assertThat(digest.digest()).isEqualTo(digest.digest(body));
+        assertFails(
+                CallException.TOO_LARGE,
+                CallException.Ran.YES,
+                () -> caller.request(CallRequest.to("cat").bytes(MessageType.BYTES, body)));
+    }
+
+    @Test
+    void errorsSayWhetherTheHandlerRan() throws Exception {
+        worker.serve("own", call -> {
+            throw new CallException("not-found", "no such build");
+        });
+        worker.serve("broken", call -> {
+            throw new AssertionError("secret");
+        });
+        worker.serve("nested", call -> worker.request("closed", ""));
+        worker.serve(ServiceOffer.named("closed").allow(user("carol").endpoint()), call -> {});
+
+        assertFails("not-found", CallException.Ran.YES, () -> caller.request("own", ""));
+        assertThatExceptionOfType(CallException.class)
+                .isThrownBy(() -> caller.request("broken", ""))
+                .withMessage("the handler has failed with java.lang.AssertionError");
+        assertThat(next(handlerFailures)).hasMessage("secret");
+        assertFails(CallException.FAILED, CallException.Ran.YES, () -> caller.request("nested", ""));
+        assertFails(CallException.NOT_ALLOWED, CallException.Ran.NO, () -> caller.request("closed", ""));
+        assertFails(
+                CallException.NO_WORKER,
+                CallException.Ran.NO,
+                () -> caller.request(CallRequest.to("own").from(alice.endpoint())));
+    }
+
+    @Test
+    void deadlineCancelAndRemovalInterruptTheHandler() throws Exception {
+        BlockingQueue<String> ends = new LinkedBlockingQueue<>();
+        caller.serve("wait", blocking(ends));
+
+        OutgoingCall cancelled = worker.stream("wait", "");
+        assertThat(cancelled.next()).isPresent();
+        cancelled.close();
+        assertThat(next(ends)).isEqualTo(CallException.CANCELLED);
+
+        OutgoingCall late = worker.stream(CallRequest.to("wait").timeout(Duration.ofSeconds(1)));
+        assertThat(next(ends)).isEqualTo(CallException.DEADLINE);
+        assertThat(late.next()).as("a part that arrived before").isPresent();
+        assertFails(CallException.DEADLINE, CallException.Ran.UNKNOWN, late::next);
+
+        OutgoingCall removed = worker.stream("wait", "");
+        assertThat(removed.next()).isPresent();
+        assertThat(caller.remove(bob.endpoint())).isEmpty();
+        assertThat(next(ends)).isEqualTo(CallException.REMOVED);
+        assertFails(CallException.REMOVED, CallException.Ran.UNKNOWN, removed::next);
+        assertThat(handlerFailures).isEmpty();
+    }
+
+    @Test
+    void callGoesToAnotherWorkerUntilAllAreBusy() throws Exception {
+        BlockingQueue<String> ends = new LinkedBlockingQueue<>();
+        ServiceOffer single = ServiceOffer.named("wait").concurrency(1);
+        worker.serve(single, blocking(ends));
+        connect(bob).room(caller.id()).serve(single, blocking(ends));
+        UnibusClient other = connect(alice);
+        OutgoingCall first = other.room(caller.id()).stream("wait", "");
+        assertThat(first.next()).isPresent();
+
+        OutgoingCall second = caller.stream("wait", "");
+        assertThat(second.next()).isPresent();
+        assertThat(second.worker().orElseThrow().id())
+                .isNotEqualTo(first.worker().orElseThrow().id());
+        assertFails(CallException.BUSY, CallException.Ran.NO, () -> caller.request("wait", ""));
+
+        other.close();
+        assertThat(next(ends)).isEqualTo(CallException.CANCELLED);
+        second.close();
+    }
+
+    @Test
+    void callWithoutABodyGoesOnFromABusyWorker() {
+        worker.serve(ServiceOffer.named("wait").concurrency(1), blocking(new LinkedBlockingQueue<>()));
+        try (OutgoingCall occupying = worker.stream("wait", "")) {
+            assertThat(occupying.next()).isPresent();
+            connect(bob).room(caller.id()).serve("wait", call -> call.reply("free"));
+            for (int i = 0; i < 30; i++) {
+                assertThat(caller.request(CallRequest.to("wait")).text()).isEqualTo("free");
+            }
+        }
+    }
+
+    @Test
+    void clientCallsItselfAndCancelsByTheFuture() throws Exception {
+        BlockingQueue<String> ends = new LinkedBlockingQueue<>();
+        CountDownLatch begun = new CountDownLatch(1);
+        caller.serve("double", call -> call.reply(call.text() + call.text()));
+        caller.serve(
+                "outer",
+                call -> call.reply(caller.request("double", call.text()).text()));
+        caller.serve("wait", call -> {
+            begun.countDown();
+            awaitEnd(call, ends);
+        });
+
+        assertThat(caller.requestAsync("outer", "ab").get().text()).isEqualTo("abab");
+        CompletableFuture<CallReply> waiting = caller.requestAsync("wait", "");
+        begun.await();
+        waiting.cancel(true);
+        assertThat(next(ends)).isEqualTo(CallException.CANCELLED);
+    }
+
+    @Test
+    void closingWorkerLeavesAndFinishesItsCalls() throws Exception {
+        BlockingQueue<PresenceEvent> events = new LinkedBlockingQueue<>();
+        CountDownLatch gone = new CountDownLatch(1);
+        worker.serve(ServiceOffer.named("slow").description("Takes its time").concurrency(2), call -> {
+            call.send("begun");
+            gone.await();
+            call.reply("done");
+        });
+        assertThat(caller.present())
+                .filteredOn(instance -> !instance.isMine())
+                .singleElement()
+                .extracting(InstanceInfo::services)
+                .isEqualTo(List.of(new ServiceInfo("slow", "Takes its time", 2, false)));
+        caller.onPresence(event -> {
+            if (!event.instance().isMine()) {
+                events.add(event);
+            }
+        });
+        assertThat(next(events).kind()).isEqualTo(PresenceEvent.Kind.CAME);
+        OutgoingCall call = caller.stream("slow", "");
+        assertThat(call.next()).isPresent();
+
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(clients.get(1)::close);
+        assertThat(next(events).kind()).isEqualTo(PresenceEvent.Kind.WENT);
+        gone.countDown();
+        assertThat(call.text()).isEqualTo("done");
+        closing.get();
+    }
+
+    @Test
+    void roomWithoutEncryptionRefusesAndSaysWhy() {
+        BusRoom plain = clients.get(0).createRoom(Optional.empty(), new RoomPolicy(false));
+        List<Runnable> uses = List.of(() -> plain.serve("a", call -> {}), () -> plain.request("a", ""), plain::present);
+        uses.forEach(use -> assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(use::run)
+                .withMessageContaining("need an encrypted room"));
+    }
+}

@@ -1,0 +1,199 @@
+package io.unibus.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
+import io.unibus.client.ClientListener;
+import io.unibus.client.Identity;
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
+import io.unibus.node.TestNode;
+import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.UserRole;
+import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests jobs between real clients, on a node that lets only those in who are on its allowlist. */
+@Timeout(60)
+final class JobsIT {
+    private static final SecureRandom random = new SecureRandom();
+    private static final Duration SOON = Duration.ofSeconds(20);
+    private static final HistoryPolicy HISTORY = new HistoryPolicy(Duration.ofHours(1), 16L << 20);
+
+    @SuppressWarnings("NullAway.Init")
+    private static TestNode node;
+
+    private final List<UnibusClient> clients = new ArrayList<>();
+    private final BlockingQueue<Throwable> handlerFailures = new LinkedBlockingQueue<>();
+    private final Identity alice = user("alice");
+    private final Identity bob = user("bob");
+    private final UnibusClient submitter = connect(alice);
+    private final BusRoom room = submitter.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(HISTORY));
+
+    @BeforeAll
+    static void start(@TempDir Path dataDir) {
+        node = TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "enforce"));
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    @AfterEach
+    void close() {
+        clients.forEach(UnibusClient::close);
+    }
+
+    private static Identity user(String name) {
+        Identity identity = Identity.generate(random);
+        node.addUser(identity, name + Long.toUnsignedString(random.nextLong(), 36), UserRole.MEMBER);
+        return identity;
+    }
+
+    private UnibusClient connect(Identity identity) {
+        UnibusClient client = UnibusClient.builder(node.http())
+                .identity(identity)
+                .stateless()
+                .listener(new ClientListener() {
+                    @Override
+                    public void onHandlerFailed(RoomId failedIn, Throwable failure) {
+                        handlerFailures.add(failure);
+                    }
+                })
+                .connect();
+        clients.add(client);
+        return client;
+    }
+
+    private JobQueue inviteBob() {
+        room.invite(bob.endpoint(), "Bob");
+        return connect(bob).room(room.id()).jobs();
+    }
+
+    private static void assertFails(JobHandle job, String code, String text) {
+        assertThatThrownBy(() -> job.await(SOON)).isInstanceOfSatisfying(CallException.class, error -> {
+            assertThat(error.code()).isEqualTo(code);
+            assertThat(error.getMessage()).contains(text).doesNotContain("secret");
+        });
+    }
+
+    @Test
+    void aJobWaitsForAWorkerAndItsResultForTheSubmittersNextRun() {
+        JobRequest request = JobRequest.to("greet").text("world").key("first");
+        String id = room.jobs().submit(request).id();
+        room.publish("no record").join();
+        room.publish(new MessageType("unibus/claim"), new byte[] {1}).join();
+        submitter.close();
+        BusRoom again = connect(alice).room(room.id());
+        again.invite(bob.endpoint(), "Bob");
+
+        ServiceHandle service =
+                connect(bob).room(room.id()).jobs().work("greet", job -> job.reply("hello " + job.text()));
+        JobResult result = again.jobs().submit(request).await(SOON);
+
+        assertThat(result.text()).isEqualTo("hello world");
+        assertThat(result.worker()).isEqualTo(bob.endpoint());
+        assertThat(service.awaitIdle(SOON)).isTrue();
+        assertThat(again.jobs().list())
+                .extracting(JobInfo::id, JobInfo::state, JobInfo::attempts, JobInfo::workerName)
+                .containsExactly(tuple(id, JobInfo.State.DONE, 1, Optional.of(new MemberName("Bob"))));
+        assertThat(again.jobs().find(id).orElseThrow().await(Duration.ZERO).text())
+                .isEqualTo("hello world");
+        assertThat(again.jobs().find("other")).isEmpty();
+    }
+
+    @Test
+    void threadsThatSubmitOneKeyGetOneJob() {
+        List<CompletableFuture<String>> ids = IntStream.range(0, 4)
+                .mapToObj(number -> CompletableFuture.supplyAsync(
+                        () -> room.jobs().submit(JobRequest.to("once").key("k")).id(),
+                        task -> new Thread(task).start()))
+                .toList();
+
+        assertThat(ids.stream().map(CompletableFuture::join).distinct()).hasSize(1);
+        assertThat(room.jobs().list()).hasSize(1);
+    }
+
+    @Test
+    void aHandlerThatThrowsEndsItsJobAndKeepsItsSecrets() {
+        inviteBob().work("fail", job -> {
+            switch (job.text()) {
+                case "own" -> throw new CallException("no-paper", "the tray is empty");
+                case "large" -> job.reply(MessageType.BYTES, new byte[JobRequest.MAX_BYTES + 1]);
+                default -> throw new IllegalStateException("secret");
+            }
+        });
+
+        assertFails(room.jobs().submit("fail", "own"), "no-paper", "the tray is empty");
+        assertFails(room.jobs().submit("fail", "large"), CallException.TOO_LARGE, "a place to fetch it from");
+        assertFails(room.jobs().submit("fail", "other"), CallException.FAILED, "IllegalStateException");
+        assertThat(handlerFailures).singleElement().isInstanceOf(IllegalStateException.class);
+        assertThat(room.jobs().list()).extracting(JobInfo::state).containsOnly(JobInfo.State.FAILED);
+    }
+
+    @Test
+    void aWorkerLeavesTheJobsOfThoseWhomItDoesNotAllow() {
+        JobQueue bobs = inviteBob();
+        JobHandle refused = room.jobs().submit("own", "");
+        bobs.work(ServiceOffer.named("own").allow(bob.endpoint()), job -> {});
+
+        assertThat(bobs.submit("own", "").await(SOON).text()).isEmpty();
+        assertThat(bobs.find(refused.id()).orElseThrow().info().state()).isEqualTo(JobInfo.State.WAITING);
+    }
+
+    @Test
+    void aMemberThatReturnsDoesNotTakeAJobForOpenThatEndedWithoutIt() {
+        room.invite(bob.endpoint());
+        JobHandle job = room.jobs().submit("work", "");
+        room.remove(bob.endpoint());
+        room.jobs().work("work", any -> {});
+        assertThat(job.await(SOON).attempt()).isEqualTo(1);
+        room.rekey();
+
+        assertThat(inviteBob().list()).isEmpty();
+    }
+
+    @Test
+    void roomsWithoutEncryptionOrHistoryRefuse() {
+        Map.of(
+                        "room-without-history",
+                        RoomPolicy.DEFAULT,
+                        "room-not-encrypted",
+                        new RoomPolicy(false).withHistory(HISTORY))
+                .forEach((code, policy) -> assertThatThrownBy(submitter.createRoom(Optional.empty(), policy)::jobs)
+                        .isInstanceOfSatisfying(
+                                ProblemException.class,
+                                problem -> assertThat(problem.code()).isEqualTo(code)));
+    }
+}
