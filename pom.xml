@@ -222,7 +222,7 @@
         <artifactId>jspecify</artifactId>
         <version>1.0.1</version>
       </dependency>
-      <!-- @CanIgnoreReturnValue and @FormatMethod, checked by Error Prone; pinned for convergence. -->
+      <!-- @GuardedBy, checked by Error Prone. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
@@ -261,6 +261,11 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.errorprone</groupId>
+      <artifactId>error_prone_annotations</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -1,5 +1,7 @@
 package io.unibus.node;
 
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
@@ -23,13 +25,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("thorough")
 class ArchitectureTest {
-    private static final Path SOURCES = Path.of("src/main/java");
+    private static final List<Path> SOURCES = List.of(Path.of("src/main/java"), Path.of("../cli/src/main/java"));
 
     @SuppressWarnings("NullAway.Init")
     private static JavaClasses unibus;
@@ -62,9 +65,10 @@ class ArchitectureTest {
                 .check(unibus);
     }
 
-    @Test
-    void packagesOfTheNodeAreSmall() throws IOException {
-        try (Stream<Path> files = Files.walk(SOURCES)) {
+    @ParameterizedTest
+@FieldSource("SOURCES")
+void packagesAreSmall(Path sources) throws IOException {
+        try (Stream<Path> files = Files.walk(sources)) {
             Map<Path, Long> sizes = files.filter(Files::isRegularFile).collect(groupingBy(Path::getParent, counting()));
             assertThat(sizes)
                     .isNotEmpty()
@@ -78,7 +82,7 @@ class ArchitectureTest {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             String outermost = type.getName().replaceFirst("\\$.*", "");
-            boolean isWritten = Files.exists(SOURCES.resolve(outermost.replace('.', '/') + ".java"));
+            boolean isWritten = SOURCES.stream().anyMatch(root -> Files.exists(root.resolve(outermost.replace('.', '/') + ".java")));
             return isWritten ? SliceIdentifier.of(outermost) : SliceIdentifier.ignore();
         }
 
@@ -108,6 +112,12 @@ class ArchitectureTest {
         forbid("io.unibus.(gateway|mcp)..", "io.unibus.client.internal..")
                 .because("what they do, any Java program can do")
                 .check(unibus);
+        allow("io.unibus.cli..", "io.unibus.(protocol|client|gateway|mcp)..")
+                .because("a peer has only its identity and the client library")
+                .check(unibus);
+        forbid("io.unibus.cli.call..", "io.unibus.client.internal..")
+                .because("what these commands do with calls and jobs, any program can do")
+                .check(unibus);
         allow("io.unibus.store..", "io.unibus.protocol..")
                 .because("records are kept without knowing who asks for them")
                 .check(unibus);
@@ -118,7 +128,7 @@ class ArchitectureTest {
 
     @Test
     void packagesOfTheNodeUseOnlyThePackagesBelowThem() {
-        String below = "io.unibus.(protocol|client|embeddednats|store|bootstrap)..";
+        String below = "io.unibus.(protocol|client|embeddednats|store|bootstrap|cli)..";
         allow("io.unibus.node.host..", below)
                 .because("the host is the same, whatever the node is configured to do on it")
                 .check(unibus);
@@ -140,18 +150,29 @@ class ArchitectureTest {
         forbid("io.unibus.node.http.transport..", "io.unibus.node.http.auth..", "io.unibus.node.http.routes..")
                 .because("HTTP is served in the same way, whatever is served and to whom")
                 .check(unibus);
-        forbid(
-                        "io.unibus.node.cli.peer..",
-                        "io.unibus.node.cli.operator..",
-                        "io.unibus.store..",
-                        "io.unibus.node.bus..")
-                .because("a peer has only its identity and the client library")
-                .check(unibus);
-        forbid("io.unibus.node.cli.call..", "io.unibus.client.internal..", "io.unibus.store..", "io.unibus.node.bus..")
-                .because("what these commands do with calls and jobs, any program can do")
-                .check(unibus);
         forbid("io.unibus.node.http..", "io.unibus.node.cli..")
                 .because("a node serves without a command line, as in the demo and in tests")
+                .check(unibus);
+    }
+
+    @Test
+    void serverUsesNoCommands() {
+        noClasses()
+                .that(resideInAPackage("io.unibus.node..").and(resideOutsideOfPackage("io.unibus.node.cli..")))
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.unibus.cli..").and(resideOutsideOfPackage("io.unibus.cli.(program|trust|value)")))
+                .because("it shares with them only exit codes, the version, and how certificates and typed values are read")
+                .check(unibus);
+    }
+
+    @Test
+    void nodeAndCommandsUseFewInternalsOfTheClient() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.unibus.(node|cli)..")
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..").and(resideOutsideOfPackage("io.unibus.client.internal.(http|invitation|state|text|token)")))
+                .because("they read the same files and invitations, but use the bus as any program does")
                 .check(unibus);
     }
 
@@ -206,7 +227,7 @@ class ArchitectureTest {
     void onlyTheCommandLineKnowsPicocli() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("io.unibus.node.cli..")
+                .resideOutsideOfPackages("io.unibus.cli..", "io.unibus.node.cli..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("picocli..")
@@ -218,7 +239,7 @@ class ArchitectureTest {
     void onlyTheNodeReachesForStoreImplementations() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.unibus.node", "io.unibus.store..")
+                .resideOutsideOfPackages("io.unibus.node", "io.unibus.node.storage", "io.unibus.node.snapshot", "io.unibus.store..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.unibus.store.sqlite")

@@ -1,7 +1,7 @@
 /**
  * The subcommands of unibus.
  *
- * <p>A new command is a class in {@code node.cli.peer} or {@code node.cli.operator} that extends {@code BaseCommand},
+ * <p>A new command is a class in the module {@code cli} or in {@code node.cli.operator} that extends {@code BaseCommand},
  * or {@code PeerCommand} when it talks to a node, in the list {@code COMMANDS} of {@code RootCommand}, with a line in
  * {@code CommandOverview}. A subcommand of {@code unibus room} extends {@code OneRoomCommand} and stands in the {@code subcommands} of {@code RoomCommand}.
  * Help, man pages and completion follow from {@code @Command}; {@code CliTest} wants an example there. Results go to
