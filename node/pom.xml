@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.unibus</groupId>
+      <artifactId>unibus-gateway</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
       <artifactId>unibus-cli</artifactId>
     </dependency>
     <dependency>

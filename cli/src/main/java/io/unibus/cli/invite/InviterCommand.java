@@ -1,7 +1,6 @@
 package io.unibus.cli.invite;
 
 import io.unibus.cli.options.BaseCommand;
-import io.unibus.cli.options.LocalNode;
 import io.unibus.cli.options.NodeChoice;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.options.PeerOptions;
@@ -26,8 +25,9 @@ abstract class InviterCommand extends BaseCommand {
                 && (node.isGiven("--data-dir") || !options.hasIdentity());
     }
 
-    final LocalNode.Invitations host() {
-        return LocalNode.of(spec).invitations(options.node(), spec.commandLine().getErr());
+    final LocalInvitations host() {
+        return ((LocalInvitations.Provider) spec.root().userObject())
+                .localInvitations(options.node(), spec.commandLine().getErr());
     }
 
     /** Runs an action with the state directory of a peer open, and returns its result. */

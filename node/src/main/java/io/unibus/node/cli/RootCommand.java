@@ -8,10 +8,12 @@ import io.unibus.cli.gateway.ChatCommand;
 import io.unibus.cli.gateway.GatewayCommand;
 import io.unibus.cli.invite.InviteCommand;
 import io.unibus.cli.invite.JoinCommand;
+import io.unibus.cli.invite.LocalInvitations;
 import io.unibus.cli.mcp.McpCommand;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.LocalNode;
+import io.unibus.cli.options.NodeChoice;
 import io.unibus.cli.peer.IdentityCommand;
 import io.unibus.cli.peer.ListenCommand;
 import io.unibus.cli.peer.ProfileCommand;
@@ -40,6 +42,7 @@ import io.unibus.node.cli.operator.CaCommand;
 import io.unibus.node.cli.operator.ClusterCommand;
 import io.unibus.node.cli.operator.ClusterKeyCommand;
 import io.unibus.node.cli.operator.FlagsCommand;
+import io.unibus.node.cli.operator.HostInvitations;
 import io.unibus.node.cli.operator.HostNode;
 import io.unibus.node.cli.operator.InitCommand;
 import io.unibus.node.cli.operator.PeersCommand;
@@ -53,6 +56,7 @@ import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreMigratedException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.snapshot.SnapshotException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
@@ -80,7 +84,7 @@ import picocli.CommandLine.Option;
             "Exit codes: 0 done, 1 refused or unexpected, 2 usage, 69 unavailable,",
             "70 broken, 75 try again, 78 configuration."
         })
-final class RootCommand extends BaseCommand implements LocalNode.Provider {
+final class RootCommand extends BaseCommand implements LocalNode.Provider, LocalInvitations.Provider {
     private static final List<Class<?>> COMMANDS = List.of(
             ProfileCommand.class,
             InviteCommand.class,
@@ -125,6 +129,11 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider {
     @Override
     public LocalNode localNode() {
         return new HostNode();
+    }
+
+    @Override
+    public LocalInvitations localInvitations(NodeChoice choice, PrintWriter err) {
+        return new HostInvitations(choice, err);
     }
 
     /** Returns the command line with all commands. */

@@ -1,6 +1,6 @@
 package io.unibus.node.cli.operator;
 
-import io.unibus.cli.options.LocalNode;
+import io.unibus.cli.invite.LocalInvitations;
 import io.unibus.cli.options.NodeAddress;
 import io.unibus.cli.options.NodeChoice;
 import io.unibus.cli.program.ExitCode;
@@ -38,13 +38,13 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** The invitations in the store of a node on this host. Those that the host makes lead to no room. */
-final class HostInvitations implements LocalNode.Invitations {
+public final class HostInvitations implements LocalInvitations {
     private static final int PAGE = 1_000;
 
     private final NodeChoice choice;
     private final HostAllowlist store;
 
-    HostInvitations(NodeChoice choice, PrintWriter err) {
+    public HostInvitations(NodeChoice choice, PrintWriter err) {
         this.choice = choice;
         this.store = new HostAllowlist(choice, err);
     }

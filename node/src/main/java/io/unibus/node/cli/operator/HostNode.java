@@ -2,9 +2,7 @@ package io.unibus.node.cli.operator;
 
 import io.unibus.cli.options.LocalNode;
 import io.unibus.cli.options.NodeAddress;
-import io.unibus.cli.options.NodeChoice;
 import io.unibus.node.host.DataDirectory;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -20,10 +18,5 @@ public final class HostNode implements LocalNode {
     @Override
     public Optional<Long> findHolder(Path dataDir) {
         return DataDirectory.findHolder(dataDir);
-    }
-
-    @Override
-    public Invitations invitations(NodeChoice choice, PrintWriter err) {
-        return new HostInvitations(choice, err);
     }
 }
