@@ -95,7 +95,11 @@ final class ProxiedHttp {
     private HttpResponse<byte[]> sendDirectly(HttpRequest request, IOException proxyFailure)
             throws IOException, InterruptedException {
         try {
-            return direct.send(request, BoundedBody.handler(requestTimeout));
+            HttpResponse<byte[]> answer = direct.send(request, BoundedBody.handler(requestTimeout));
+            if (!isOfNode(answer)) { // such as the page of a firewall that allows only the proxy
+                route = Optional.empty();
+            }
+            return answer;
         } catch (IOException e) {
             route = Optional.empty();
             if (!HttpFailures.isUnconnected(e)) {

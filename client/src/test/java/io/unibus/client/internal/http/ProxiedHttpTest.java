@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.sun.net.httpserver.HttpServer;
 import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -27,7 +28,8 @@ final class ProxiedHttpTest {
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile int proxyStatus = 200;
-    private final HttpServer node = serve("node", () -> 200);
+    private volatile int directStatus = 200;
+    private final HttpServer node = serve("node", () -> directStatus);
     private final HttpServer proxy = serve("proxy", () -> proxyStatus);
     private final NodeHttp http;
 
@@ -93,6 +95,17 @@ final class ProxiedHttpTest {
         assertThatExceptionOfType(OutcomeUnknownException.class).isThrownBy(() -> http.post("/b"));
         http.post("/c");
         assertThat(requests).doesNotContain("node /b").endsWith("node /c");
+    }
+
+    @Test
+    void proxyIsTriedAgainAfterAFirewallHasAnsweredInPlaceOfTheNode() {
+        proxyStatus = 503;
+        directStatus = 403;
+        assertThatExceptionOfType(ProblemException.class).isThrownBy(() -> http.post("/a"));
+
+        proxyStatus = 200;
+        http.post("/b");
+        assertThat(requests).endsWith("proxy /b with login");
     }
 
     @Test
