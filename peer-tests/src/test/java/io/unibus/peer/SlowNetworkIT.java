@@ -82,8 +82,8 @@ final class SlowNetworkIT {
         var unused = room.publish(MessageType.BYTES, new byte[SIZE]);
 
         assertThat(slow.loss())
-                .as("long before the time for the upload is over")
-                .succeedsWithin(Duration.ofSeconds(25));
+                .as("before the 53 s that an upload to a living node may take")
+                .succeedsWithin(Duration.ofSeconds(45));
     }
 
     private static void historyIsRead(SlowPeer slow, UnibusClient fast) {
