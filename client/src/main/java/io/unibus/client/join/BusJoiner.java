@@ -239,6 +239,14 @@ public final class BusJoiner {
                 .isPresent();
     }
 
+    /** Returns whether a string pins the profile's authority, or another of the chain that the profile's nodes have. */
+    private static boolean sharesAuthority(BusAddress address, Profile profile) {
+        return hasPin(address, profile)
+                || address.pin()
+                        .filter(pin -> pin.vouchesForAny(profile.urls()))
+                        .isPresent();
+    }
+
     /**
      * Uses a string with another address than the profile's, which may be another way to the same bus. Only the profile's nodes
      * are asked, so that a string cannot lead the identity elsewhere, and only if their answer can be checked: by the room that
@@ -246,19 +254,19 @@ public final class BusJoiner {
      */
     private static Optional<Handle> redeemIfKnown(InvitationStrings strings, InvitationString string, Profile profile) {
         String doubt = "";
-        if (string.room().isPresent()
-                || hasPin(InvitationToken.parse(string.reveal()).address(), profile)) {
-            try {
+        try {
+            if (string.room().isPresent()
+                    || sharesAuthority(InvitationToken.parse(string.reveal()).address(), profile)) {
                 return strings.redeem(string);
-            } catch (ProblemException e) {
-                if (!e.hasCode("invitation-unknown")) {
-                    throw e;
-                }
-            } catch (UnreachableException e) {
-                doubt = " If it is the same bus, try again: " + e.getMessage() + ".";
-            } catch (UntrustedNodeException e) {
-                doubt = " If it is the same bus, tell its operator: " + e.finding() + ".";
             }
+        } catch (ProblemException e) {
+            if (!e.hasCode("invitation-unknown")) {
+                throw e;
+            }
+        } catch (UnreachableException e) {
+            doubt = " If it is the same bus, try again: " + e.getMessage() + ".";
+        } catch (UntrustedNodeException e) {
+            doubt = " If it is the same bus, tell its operator: " + e.finding() + ".";
         }
         throw new ProblemException(
                 409,

@@ -204,7 +204,7 @@ final class JoiningIT {
     }
 
     @Test
-    void theHighestGivenAuthorityIsPinned() throws IOException {
+    void theHighestGivenAuthorityIsPinnedAndAnyOfTheChainNamesTheSameBus() throws IOException {
         TestAuthority root = new TestAuthority();
         TestAuthority intermediate = new TestAuthority(root);
         TestAuthority.Issued leaf = intermediate.issue("127.0.0.1");
@@ -226,8 +226,18 @@ final class JoiningIT {
             assertPins(root, bundle, url);
             assertPins(root, new TestAuthority().certificatePem() + root.certificatePem() + leaf.certificatePem(), url);
             assertPins(intermediate, leaf.certificatePem(), url);
+
+            done("join", "low", pinning(intermediate, "low"));
+            done("join", "low", pinning(root, "again"));
+            done("join", "high", pinning(root, "high"));
+            done("join", "high", pinning(intermediate, "anew"));
         }
         assertPins(root, bundle, url); // without an answer from the server
+    }
+
+    private static String pinning(TestAuthority authority, String name) throws IOException {
+        Path file = Files.writeString(directory.resolve("given.pem"), authority.certificatePem());
+        return asHost("chained", "--name " + name + " --public-ca " + file);
     }
 
     private static void assertPins(TestAuthority expected, String given, String url) throws IOException {

@@ -2,12 +2,14 @@ package io.unibus.client.internal.token;
 
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
+import io.unibus.client.internal.http.AuthorityFile;
 import java.net.URI;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -41,6 +43,24 @@ public record AuthorityPin(String sha256, Optional<X509Certificate> certificate)
      */
     public X509Certificate fetch(List<URI> urls) {
         return certificate.orElseGet(() -> ServerCertificates.first(urls, this::fetchFrom));
+    }
+
+    /**
+     * Returns whether a joiner with this pin would trust a server at one of the URLs.
+     *
+     * @throws UnreachableException when no server answers
+     */
+    public boolean vouchesForAny(List<URI> urls) {
+        if (!urls.stream().allMatch(BusAddress::isTls)) {
+            return false;
+        }
+        try {
+            SSLContext trust = AuthorityFile.trust(List.of(fetch(urls)));
+            return !ServerCertificates.first(urls, url -> ServerCertificates.verifiedOf(url, trust))
+                    .isEmpty();
+        } catch (UntrustedNodeException e) {
+            return false;
+        }
     }
 
     private X509Certificate fetchFrom(URI url) {
