@@ -114,7 +114,13 @@ public final class RoomHistories implements AutoCloseable {
         RecordVisibility visibility = room.policy().encrypted()
                 ? new EpochVisibility(store, room.roomId(), member)
                 : record -> RecordVisibility.Verdict.SHOWN;
-        return reader.read(room.roomId(), after, count, visibility);
+        return reader.read(room.roomId(), after, count, withoutOversized(visibility));
+    }
+
+    /** Withholds a trace report that fits into no page, which would stop each reader. Streams of 0.2.0 can store one. */
+    private static RecordVisibility withoutOversized(RecordVisibility others) {
+        return record ->
+                record.data().length > HistoryReader.MOST_BYTES ? RecordVisibility.Verdict.WITHHELD : others.of(record);
     }
 
     @Override

@@ -2,7 +2,10 @@ package io.unibus.node.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.JetStreamManagement;
+import io.nats.client.api.StreamConfiguration;
 import io.unibus.client.BusRoom;
+import io.unibus.client.From;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
@@ -30,12 +33,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a history is read whole, live and over HTTP, whatever header blocks its messages have. {@code
@@ -84,6 +90,66 @@ final class HistoryHeadersIT {
                     HistorySubjects.ONE_WAY,
                     blocks().filter(block -> block.length() > 1).toList());
         }
+    }
+
+    /** The streams that 0.2.0 created have no limit for the size of a message. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void traceReportThatIsLargerThanAPageHidesNoOtherMessage(boolean isOldStream) throws Exception {
+        try (UnibusClient client = UnibusClient.builder(node.http())
+                        .identity(alice)
+                        .stateless()
+                        .connect();
+                ControlAccount control =
+                        ControlAccount.logIn(node.bus(), data.resolve("cluster.key"), Optional.empty());
+                ControlAccount histories = control.logInToHistories()) {
+            BusRoom room = client.createRoom(Optional.empty(), KEPT);
+            JetStreamManagement streams = histories.connection().jetStreamManagement();
+            String stream = BusSubjects.historyStream(room.id());
+            if (isOldStream) {
+                streams.updateStream(StreamConfiguration.builder(
+                                streams.getStreamInfo(stream).getConfiguration())
+                        .maximumMessageSize(-1)
+                        .build());
+            }
+            BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+            room.subscribe(message -> heard.add(message.bytes().length < 10 ? message.text() : "report"));
+            room.publish("begin").join();
+
+            traceLargeThenSmall(room);
+            takeThrough("report", heard);
+            room.publish("end").join();
+
+            takeThrough("end", heard);
+            try (var history = room.history(From.beginning())) {
+                assertThat(StreamSupport.stream(history.spliterator(), false).map(message -> message.text()))
+                        .contains("begin", "end");
+            }
+            long bytes = streams.getStreamInfo(stream).getStreamState().getByteCount();
+            assertThat(bytes > 8 << 20)
+                    .as("a stored report, with %d bytes", bytes)
+                    .isEqualTo(isOldStream);
+        }
+    }
+
+    /** Causes a report of 9 MB, which has the escaped headers and names each subscription, and then a small one. */
+    private static void traceLargeThenSmall(BusRoom room) throws Exception {
+        String subject = BusSubjects.announcements(room.id());
+        try (RawBusClient member = RawBusClient.connect(node.bus(), alice)) {
+            for (int id = 0; id < 160; id++) {
+                assertThat(member.say("SUB " + subject + " " + "<".repeat(3_000) + id + " " + id))
+                        .isEmpty();
+            }
+            trace(member, subject, room, 1_040_000);
+            trace(member, BusSubjects.written(room.id()), room, 1);
+        }
+    }
+
+    private static void trace(RawBusClient member, String subject, BusRoom room, int escaped) throws Exception {
+        String block = "NATS/1.0\r\nNats-Trace-Only: true\r\nNats-Trace-Dest: " + BusSubjects.written(room.id())
+                + "\r\nA: " + "<".repeat(escaped) + "\r\n\r\n";
+        assertThat(member.say("HPUB " + subject + " " + block.length() + " " + block.length() + "\r\n" + block))
+                .isEmpty();
     }
 
     /** Publishes a message with each block, which the stream may refuse, and after each one without headers. */

@@ -118,7 +118,7 @@ final class OddMessagesTransferIT {
     private RoomId publishLargeTraces(TestNode node, BusRoom room) throws Exception {
         trace(node, room, 180_000, 1);
         room.publish("one").join();
-        trace(node, room, 1_040_000, 3);
+        trace(node, room, 600_000, 3);
         room.publish("two").join();
         trace(node, room, 180_000, 5);
         return room.id();
