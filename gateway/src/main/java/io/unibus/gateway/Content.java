@@ -12,10 +12,13 @@ import java.util.regex.Pattern;
 
 /** The bytes of a message, a part or a job, with their type. In JSON they are {@code text} or, in base64, {@code data}. */
 public final class Content {
+    /** The longest line, which holds the largest part of a call in base64. */
+    public static final int LINE_BYTES = 24 << 20;
+
     private static final Pattern TEXTUAL = Pattern.compile("(?i)(text/[^;]*|[^;]*[/+](json|xml|yaml|x-ndjson))(;.*)?");
 
     /** The length of a text in JSON that leaves room in a line for the other fields. */
-    private static final int MOST_ESCAPED_BYTES = GatewayLimits.LINE_BYTES - (1 << 20);
+    private static final int MOST_ESCAPED_BYTES = LINE_BYTES - (1 << 20);
 
     /** The length up to which a text stays text, however many escapes it needs. */
     private static final int SHORT_BYTES = 1024;

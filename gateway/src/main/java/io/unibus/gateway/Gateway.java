@@ -10,7 +10,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -23,8 +22,6 @@ import java.util.function.Function;
  * creator, which takes at most 12 s.
  */
 public final class Gateway implements AutoCloseable {
-    static final System.Logger LOG = System.getLogger(Gateway.class.getName());
-
     /** The number of short operations that run at once. */
     private static final int WORKERS = 32;
 
@@ -33,22 +30,16 @@ public final class Gateway implements AutoCloseable {
     /** The time that accepted requests get at the end, before the client is closed. */
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
 
-    private final String version;
-    private final GatewayLimits limits = new GatewayLimits();
-    private final ClientEvents events = new ClientEvents();
-    private final RoomNames rooms = new RoomNames();
+    private final GatewayContext context;
     private final ThreadPoolExecutor threads = pool(0, Integer.MAX_VALUE, new SynchronousQueue<>());
     private final ThreadPoolExecutor workers = pool(WORKERS, WORKERS, new LinkedBlockingQueue<>());
-    private final Lanes lanes = new Lanes(threads);
     private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
-    private final Set<String> savedPositions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-    private final Object closing = new Object();
-    private volatile boolean isClosed;
+    private final Object closeLock = new Object();
 
     private Gateway(String version) {
-        this.version = version;
+        this.context = new GatewayContext(version, this::client, threads, workers);
     }
 
     /**
@@ -68,13 +59,13 @@ public final class Gateway implements AutoCloseable {
     public static Gateway start(
             String version, Function<ClientListener, UnibusClient> connect, Consumer<JsonMap> onEvent) {
         Gateway gateway = new Gateway(version);
-        Runnable unused = gateway.events.watch(new ClientEvents.Watcher() {
+        Runnable unused = gateway.context.events().watch(new ClientEvents.Watcher() {
             @Override
             public void event(JsonMap event) {
                 onEvent.accept(event);
             }
         });
-        unused = gateway.events.watch(gateway.rooms);
+        unused = gateway.context.events().watch(gateway.context.rooms());
         gateway.threads.execute(() -> gateway.run(connect));
         return gateway;
     }
@@ -92,8 +83,8 @@ public final class Gateway implements AutoCloseable {
     }
 
     private void run(Function<ClientListener, UnibusClient> connect) {
-        try (UnibusClient connected = connect.apply(events)) {
-            connected.onRoom(events::onRoom);
+        try (UnibusClient connected = connect.apply(context.events())) {
+            connected.onRoom(context.events()::onRoom);
             if (client.complete(connected)) {
                 connected.run();
             }
@@ -128,74 +119,31 @@ public final class Gateway implements AutoCloseable {
 
     /** Joins the room with this subject or id once the client is connected, and throws what the client throws. */
     public RoomId joinRoom(String room) {
-        return rooms.find(client(), room).id();
+        return context.rooms().find(client(), room).id();
     }
 
     /** Opens a session, which its creator closes. */
     public GatewaySession open(Outlet outlet) {
-        GatewaySession session = new GatewaySession(this, outlet);
+        GatewaySession session = new GatewaySession(context, outlet, Operations::find, sessions::remove);
         sessions.add(session);
         return session;
     }
 
-    void closed(GatewaySession session) {
-        sessions.remove(session);
-    }
-
-    boolean isClosed() {
-        return isClosed;
-    }
-
     /** Returns the client once it is connected, or throws why it is not, or no longer. */
-    UnibusClient client() {
+    private UnibusClient client() {
         if (ended.isCompletedExceptionally()) {
             awaitEnd();
         }
         return join(client);
     }
 
-    String version() {
-        return version;
-    }
-
-    GatewayLimits limits() {
-        return limits;
-    }
-
-    ClientEvents events() {
-        return events;
-    }
-
-    RoomNames rooms() {
-        return rooms;
-    }
-
-    /** Returns the executor for tasks that may wait for long, which makes as many threads as it needs. */
-    Executor threads() {
-        return threads;
-    }
-
-    Executor workers() {
-        return workers;
-    }
-
-    Lanes lanes() {
-        return lanes;
-    }
-
-    /** Returns the saved positions that subscriptions use. The client keeps only other clients from using them too. */
-    Set<String> savedPositions() {
-        return savedPositions;
-    }
-
     /** Ends streams and waits at once, gives the other requests some seconds, and closes the client, which sends what it has. */
     @Override
     public void close() {
-        synchronized (closing) {
-            if (isClosed) {
+        synchronized (closeLock) {
+            if (context.isClosed().getAndSet(true)) {
                 return;
             }
-            isClosed = true;
             sessions.forEach(GatewaySession::endWaiting);
             long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
             sessions.forEach(session -> session.awaitTasks(deadline));

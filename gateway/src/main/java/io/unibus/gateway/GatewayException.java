@@ -21,6 +21,7 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The failure of a request, with the code by which programs decide. */
 public final class GatewayException extends RuntimeException {
+    /** The log of the failures that no program is told of. */
+    public static final System.Logger LOG = System.getLogger("io.unibus.gateway.Gateway");
+
     private static final long serialVersionUID = 1L;
     private static final int APPLICATION_ERROR = -32000;
 
@@ -87,7 +91,7 @@ public final class GatewayException extends RuntimeException {
         if (failure instanceof IllegalArgumentException) {
             return invalidParams(String.valueOf(failure.getMessage()));
         }
-        Gateway.LOG.log(System.Logger.Level.ERROR, "unexpected failure; please report it", failure);
+        LOG.log(System.Logger.Level.ERROR, "unexpected failure; please report it", failure);
         return new GatewayException(
                 "internal", "the gateway has failed with " + failure.getClass().getName() + ": see its log");
     }
@@ -124,7 +128,9 @@ public final class GatewayException extends RuntimeException {
 
     /** Returns {@code no}, {@code yes} or {@code unknown} if a call or a job has failed. */
     public Optional<String> ran() {
-        return getCause() instanceof CallException call ? Optional.of(JsonViews.word(call.ran())) : Optional.empty();
+        return getCause() instanceof CallException call
+                ? Optional.of(call.ran().name().toLowerCase(Locale.ROOT))
+                : Optional.empty();
     }
 
     /** Returns the HTTP status of a node's refusal. */

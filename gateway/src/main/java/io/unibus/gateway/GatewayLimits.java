@@ -6,9 +6,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The limits that {@code hello} states, and what one gateway has in use of them. Thread-safe. */
 public final class GatewayLimits {
-    /** The longest line, which holds the largest part of a call in base64. */
-    public static final int LINE_BYTES = 24 << 20;
-
     static final int REQUESTS = 4096;
     static final long REQUEST_BYTES = 32L << 20;
     static final int STREAMS = 1024;
@@ -28,7 +25,7 @@ public final class GatewayLimits {
 
     static JsonMap toJson() {
         return Json.object()
-                .with("line_bytes", LINE_BYTES)
+                .with("line_bytes", Content.LINE_BYTES)
                 .with("requests", REQUESTS)
                 .with("request_bytes", REQUEST_BYTES)
                 .with("streams", STREAMS)

@@ -9,14 +9,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The requests of one program, or of one HTTP exchange. Thread-safe. No method waits for the bus or throws: each request gets its
  * answer through the {@link Outlet}.
  */
-public final class GatewaySession implements AutoCloseable {
-    private final Gateway gateway;
+public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
+    private final GatewayContext gateway;
     private final Outlet outlet;
+    private final Function<String, Operation> operations;
+    private final Consumer<GatewaySession> onClose;
     private final Map<Json, OpenRequest> open = new ConcurrentHashMap<>();
     private final AtomicLong lastOwnId = new AtomicLong();
     private volatile boolean isClosed;
@@ -24,12 +28,18 @@ public final class GatewaySession implements AutoCloseable {
     /** The number of requests whose code waits or runs, and that the end of the gateway waits for. */
     private int tasks;
 
-    /** The key of a lane. */
-    private record Lane(Object owner, String purpose, Object name) {}
+    /** The key of tasks that run one after another. */
+    private record QueueKey(Object owner, String purpose, Object name) {}
 
-    GatewaySession(Gateway gateway, Outlet outlet) {
+    GatewaySession(
+            GatewayContext gateway,
+            Outlet outlet,
+            Function<String, Operation> operations,
+            Consumer<GatewaySession> onClose) {
         this.gateway = gateway;
         this.outlet = outlet;
+        this.operations = operations;
+        this.onClose = onClose;
     }
 
     /**
@@ -51,9 +61,6 @@ public final class GatewaySession implements AutoCloseable {
     /** Begins a request that gets no answer. A failure goes to the log. */
     public void notify(String method, JsonMap params, int bytes) {
         try {
-            if (Operations.isStream(method)) {
-                throw new GatewayException("invalid-request", "a stream needs an id");
-            }
             begin(newId(), OpenRequest.Origin.NOTIFICATION, method, params, bytes);
         } catch (RuntimeException e) {
             OpenRequest.logUnanswered(GatewayException.of(e));
@@ -95,15 +102,18 @@ public final class GatewaySession implements AutoCloseable {
     }
 
     private void start(Json id, OpenRequest.Origin origin, String method, JsonMap params, int bytes) {
-        Operations.Operation operation = Operations.find(method);
+        Operation operation = operations.apply(method);
+        if (origin == OpenRequest.Origin.NOTIFICATION && operation.kind() == OpenRequest.Kind.STREAM) {
+            throw new GatewayException("invalid-request", "a stream needs an id");
+        }
         Executor place = switch (operation.place()) {
             case WORKER -> gateway.workers();
             case OWN_THREAD -> gateway.threads();
-            case IN_ORDER -> gateway.lanes().lane(new Lane(this, method, params.requiredText("room")));
-            case REGISTRY -> gateway.lanes().lane(new Lane(gateway, "registry", params.requiredText("room")));
+            case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
+            case REGISTRY -> gateway.queues().forKey(new QueueKey(gateway, "registry", params.requiredText("room")));
         };
-        Runnable release = gateway.limits().admit(bytes, operation.kind() == Operations.Kind.STREAM);
-        Executor cleaner = operation.place() == Operations.Place.REGISTRY ? place : gateway.threads();
+        Runnable release = gateway.limits().admit(bytes, operation.kind() == OpenRequest.Kind.STREAM);
+        Executor cleaner = operation.place() == Operation.Place.REGISTRY ? place : gateway.threads();
         OpenRequest request = add(new OpenRequest(this, id, origin, operation.kind(), cleaner, release));
         if (method.equals("call") && params.get("two_way").equals(Optional.of(Json.of(true)))) {
             request.expectParts();
@@ -134,10 +144,11 @@ public final class GatewaySession implements AutoCloseable {
         if (isLast) {
             stream.expectNoParts();
         }
-        OpenRequest request = add(new OpenRequest(this, id, origin, Operations.Kind.SHORT, gateway.threads(), release));
-        Lane lane = new Lane(this, "parts", stream);
-        boolean cannotBlock = isLast && stream.isIncoming() && gateway.lanes().isIdle(lane);
-        run(request, cannotBlock ? Runnable::run : gateway.lanes().lane(lane), () -> {
+        OpenRequest request =
+                add(new OpenRequest(this, id, origin, OpenRequest.Kind.SHORT, gateway.threads(), release));
+        QueueKey key = new QueueKey(this, "parts", stream);
+        boolean cannotBlock = isLast && stream.isIncoming() && gateway.queues().isIdle(key);
+        run(request, cannotBlock ? Runnable::run : gateway.queues().forKey(key), () -> {
             if (isLast) {
                 stream.awaitSink().finish(content, error);
             } else if (!request.isEnded()) {
@@ -155,14 +166,14 @@ public final class GatewaySession implements AutoCloseable {
 
     private OpenRequest add(OpenRequest request) {
         open.put(request.id(), request);
-        if (isClosed || gateway.isClosed()) {
+        if (isClosed || gateway.isClosed().get()) {
             request.abort(GatewayException.closed());
         }
         return request;
     }
 
     private void run(OpenRequest request, Executor place, Runnable code) {
-        int awaited = request.kind() == Operations.Kind.SHORT ? 1 : 0;
+        int awaited = request.kind() == OpenRequest.Kind.SHORT ? 1 : 0;
         countTasks(awaited);
         place.execute(() -> {
             try {
@@ -178,15 +189,15 @@ public final class GatewaySession implements AutoCloseable {
 
     private synchronized void countTasks(int change) {
         tasks += change;
-        if (change < 0 && gateway.isClosed()) {
+        if (change < 0 && gateway.isClosed().get()) {
             notifyAll();
         }
     }
 
-    /** Opens a stream for an incoming call or job. */
-    OpenRequest incoming(PartSink sink) {
+    @Override
+    public OpenRequest incoming(PartSink sink) {
         OpenRequest stream = new OpenRequest(
-                this, newId(), OpenRequest.Origin.INCOMING, Operations.Kind.STREAM, Runnable::run, () -> {});
+                this, newId(), OpenRequest.Origin.INCOMING, OpenRequest.Kind.STREAM, Runnable::run, () -> {});
         stream.expectParts();
         stream.sendTo(sink);
         return add(stream);
@@ -198,7 +209,10 @@ public final class GatewaySession implements AutoCloseable {
             return;
         }
         synchronized (this) {
-            while (outlet.isCongested() && !request.isEnded() && !isClosed && !gateway.isClosed()) {
+            while (outlet.isCongested()
+                    && !request.isEnded()
+                    && !isClosed
+                    && !gateway.isClosed().get()) {
                 if (!waitFor(TimeUnit.SECONDS.toNanos(1))) {
                     throw GatewayException.closed();
                 }
@@ -233,15 +247,18 @@ public final class GatewaySession implements AutoCloseable {
         open.values().forEach(request -> request.items().pump());
     }
 
-    Gateway gateway() {
+    @Override
+    public GatewayContext gateway() {
         return gateway;
     }
 
-    Outlet outlet() {
+    @Override
+    public Outlet outlet() {
         return outlet;
     }
 
-    void ended(OpenRequest request) {
+    @Override
+    public void ended(OpenRequest request) {
         open.remove(request.id(), request);
     }
 
@@ -249,7 +266,7 @@ public final class GatewaySession implements AutoCloseable {
     void endWaiting() {
         GatewayException reason = GatewayException.closed();
         open.values().stream()
-                .filter(request -> request.kind() != Operations.Kind.SHORT)
+                .filter(request -> request.kind() != OpenRequest.Kind.SHORT)
                 .filter(request -> !request.isIncoming() || request.takesParts())
                 .forEach(request -> request.abort(reason));
     }
@@ -263,6 +280,6 @@ public final class GatewaySession implements AutoCloseable {
     public void close() {
         isClosed = true;
         failAll(GatewayException.closed());
-        gateway.closed(this);
+        onClose.accept(this);
     }
 }

@@ -22,10 +22,32 @@ final class OpenRequest {
         INCOMING
     }
 
-    private final GatewaySession session;
+    /** The ways in which a request lasts. */
+    public enum Kind {
+        /** It ends by itself, soon. */
+        SHORT,
+        /** It waits for other peers. */
+        WAITING,
+        STREAM
+    }
+
+    /** The session, as its requests see it. */
+    public interface Owner {
+        GatewayContext gateway();
+
+        Outlet outlet();
+
+        /** Opens a stream for an incoming call or job. */
+        OpenRequest incoming(PartSink sink);
+
+        /** Frees the id of a request. */
+        void ended(OpenRequest request);
+    }
+
+    private final Owner session;
     private final Json id;
     private final Origin origin;
-    private final Operations.Kind kind;
+    private final Kind kind;
     private final Executor cleaner;
     private final Runnable release;
     private final ItemWindow items;
@@ -41,8 +63,7 @@ final class OpenRequest {
      * @param cleaner runs the actions of {@link #onEnd}
      * @param release frees its share of the limits
      */
-    OpenRequest(
-            GatewaySession session, Json id, Origin origin, Operations.Kind kind, Executor cleaner, Runnable release) {
+    OpenRequest(Owner session, Json id, Origin origin, Kind kind, Executor cleaner, Runnable release) {
         this.session = session;
         this.id = id;
         this.origin = origin;
@@ -56,7 +77,7 @@ final class OpenRequest {
         return id;
     }
 
-    Operations.Kind kind() {
+    Kind kind() {
         return kind;
     }
 
@@ -72,16 +93,16 @@ final class OpenRequest {
         return items;
     }
 
-    GatewaySession session() {
+    Owner session() {
         return session;
     }
 
-    Gateway gateway() {
+    GatewayContext gateway() {
         return session.gateway();
     }
 
     UnibusClient client() {
-        return gateway().client();
+        return gateway().client().get();
     }
 
     /** Returns the room that the params name. */
@@ -205,7 +226,7 @@ final class OpenRequest {
 
     static void logUnanswered(GatewayException error) {
         if (!error.code().equals("unknown-stream")) { // the two ends of a stream may cross
-            Gateway.LOG.log(
+            GatewayException.LOG.log(
                     System.Logger.Level.WARNING,
                     "a request without an id has failed: {0} ({1})",
                     error.getMessage(),
@@ -244,7 +265,7 @@ final class OpenRequest {
         try {
             cleanup.run();
         } catch (RuntimeException e) {
-            Gateway.LOG.log(System.Logger.Level.WARNING, "a request was not ended cleanly", e);
+            GatewayException.LOG.log(System.Logger.Level.WARNING, "a request was not ended cleanly", e);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.unibus.gateway;
 
+import io.unibus.gateway.OpenRequest.Kind;
+import io.unibus.gateway.Operation.Place;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import java.util.Map;
@@ -8,31 +10,9 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 
-/** The table of the methods that every transport offers. {@link GatewaySession} handles those that refer to an open stream. */
+/** The table of the methods that every transport offers. A session handles those that refer to an open stream. */
 public final class Operations {
     private static final int PROTOCOL = 1;
-
-    /** The ways in which a request lasts. */
-    enum Kind {
-        /** It ends by itself, soon. */
-        SHORT,
-        /** It waits for other peers. */
-        WAITING,
-        STREAM
-    }
-
-    /** The places at which the code of a method runs. */
-    enum Place {
-        WORKER,
-        OWN_THREAD,
-        /** After the session's earlier requests of this method in this room. */
-        IN_ORDER,
-        /** After the earlier beginnings and ends of such streams in this room, so that a name that was given up is free. */
-        REGISTRY
-    }
-
-    /** @param code answers the request, now or later, or throws */
-    record Operation(Kind kind, Place place, BiConsumer<OpenRequest, JsonMap> code) {}
 
     private static final Map<String, Operation> TABLE = Map.ofEntries(
             plain("hello", Operations::hello),
@@ -91,7 +71,8 @@ public final class Operations {
         return TABLE.containsKey(name) && find(name).kind() == Kind.STREAM;
     }
 
-    static Operation find(String name) {
+    /** Returns a method, or throws {@code unknown-method}. */
+    public static Operation find(String name) {
         Operation operation = TABLE.get(name);
         if (operation == null) {
             throw new GatewayException(
@@ -109,7 +90,7 @@ public final class Operations {
     }
 
     private static void events(OpenRequest request, JsonMap params) {
-        request.gateway().awaitConnection();
+        var unused = request.client(); // waits for the connection
         request.watch(new ClientEvents.Watcher() {
             @Override
             public void event(JsonMap event) {

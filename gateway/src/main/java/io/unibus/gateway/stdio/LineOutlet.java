@@ -1,7 +1,7 @@
 package io.unibus.gateway.stdio;
 
+import io.unibus.gateway.Content;
 import io.unibus.gateway.GatewayException;
-import io.unibus.gateway.GatewayLimits;
 import io.unibus.gateway.Outlet;
 import io.unibus.gateway.WriteProgress;
 import io.unibus.gateway.json.Json;
@@ -63,7 +63,7 @@ final class LineOutlet implements Outlet {
     @Override
     public void result(Json id, JsonMap result) {
         byte[] line = ENVELOPE.with("id", id).with("result", result).toBytes();
-        if (line.length > GatewayLimits.LINE_BYTES) {
+        if (line.length > Content.LINE_BYTES) {
             error(
                     id,
                     new GatewayException(

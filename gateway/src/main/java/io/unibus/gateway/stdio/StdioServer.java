@@ -2,9 +2,9 @@ package io.unibus.gateway.stdio;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.unibus.gateway.Content;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.GatewayException;
-import io.unibus.gateway.GatewayLimits;
 import io.unibus.gateway.GatewaySession;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -42,7 +42,7 @@ public final class StdioServer implements AutoCloseable {
 
     public StdioServer(Gateway gateway, InputStream input, OutputStream output) {
         this.gateway = gateway;
-        this.input = new LineInput(input, GatewayLimits.LINE_BYTES);
+        this.input = new LineInput(input, Content.LINE_BYTES);
         this.outlet = new LineOutlet(output);
         this.session = gateway.open(outlet);
     }
@@ -96,7 +96,7 @@ public final class StdioServer implements AutoCloseable {
             refuse(
                     line,
                     "line-too-long",
-                    "a line has at most " + GatewayLimits.LINE_BYTES + " bytes: send large content as parts of a call");
+                    "a line has at most " + Content.LINE_BYTES + " bytes: send large content as parts of a call");
             return;
         }
         Json parsed;

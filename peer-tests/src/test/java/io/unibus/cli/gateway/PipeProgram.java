@@ -3,7 +3,7 @@ package io.unibus.cli.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.gateway.GatewayLimits;
+import io.unibus.gateway.Content;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.LineInput;
@@ -34,7 +34,7 @@ final class PipeProgram implements AutoCloseable {
 
     private void read(InputStream answers) {
         try (answers) {
-            LineInput input = new LineInput(answers, GatewayLimits.LINE_BYTES);
+            LineInput input = new LineInput(answers, Content.LINE_BYTES);
             for (Optional<LineInput.Line> line = input.next(); line.isPresent(); line = input.next()) {
                 JsonMap message = (JsonMap) Json.parse(line.get().bytes());
                 of(message.get("id")

@@ -10,8 +10,8 @@ import io.unibus.client.Identity;
 import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.OutgoingCall;
+import io.unibus.gateway.Content;
 import io.unibus.gateway.Gateway;
-import io.unibus.gateway.GatewayLimits;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.stdio.StdioServer;
@@ -431,7 +431,7 @@ final class StdioGatewayIT {
             alice.tell("cancel", stream, "");
         }
 
-        Json tooLong = alice.begin("publish", "'text':'" + "x".repeat(GatewayLimits.LINE_BYTES) + "'");
+        Json tooLong = alice.begin("publish", "'text':'" + "x".repeat(Content.LINE_BYTES) + "'");
 
         assertThat(alice.errorCode(tooLong)).isEqualTo("line-too-long");
         assertThat(alice.ask("hello", "").text("endpoint")).contains(aliceEndpoint.nkey());

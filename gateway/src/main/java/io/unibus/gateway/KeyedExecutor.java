@@ -8,15 +8,15 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Runs tasks with the same key one after another, and others side by side. Thread-safe. Tasks must not throw. */
-final class Lanes {
+final class KeyedExecutor {
     private final Executor threads;
     private final Map<Object, ArrayDeque<Runnable>> waiting = new HashMap<>();
 
-    Lanes(Executor threads) {
+    KeyedExecutor(Executor threads) {
         this.threads = threads;
     }
 
-    Executor lane(Object key) {
+    Executor forKey(Object key) {
         return task -> add(key, task);
     }
 
