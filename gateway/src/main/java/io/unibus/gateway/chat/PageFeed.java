@@ -3,14 +3,14 @@ package io.unibus.gateway.chat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.unibus.gateway.Gateway;
-import io.unibus.gateway.GatewayException;
-import io.unibus.gateway.GatewaySession;
-import io.unibus.gateway.Outlet;
-import io.unibus.gateway.WriteProgress;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.loopback.Exchange;
 import io.unibus.gateway.loopback.HttpProblem;
+import io.unibus.gateway.session.GatewaySession;
+import io.unibus.gateway.session.Outlet;
+import io.unibus.gateway.session.WriteProgress;
+import io.unibus.gateway.view.GatewayException;
 import java.io.IOException;
 import java.util.Set;
 import java.util.UUID;

@@ -2,8 +2,6 @@ package io.unibus.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.unibus.gateway.Content;
-import io.unibus.gateway.GatewayException;
 import io.unibus.gateway.http.Conversation.Event;
 import io.unibus.gateway.http.Conversation.Failure;
 import io.unibus.gateway.http.Conversation.Notice;
@@ -12,6 +10,8 @@ import io.unibus.gateway.http.Conversation.Value;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.loopback.Exchange;
 import io.unibus.gateway.loopback.HttpProblem;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,12 +1,12 @@
 package io.unibus.gateway.http;
 
 import io.unibus.gateway.Gateway;
-import io.unibus.gateway.GatewayException;
-import io.unibus.gateway.GatewaySession;
-import io.unibus.gateway.Outlet;
-import io.unibus.gateway.WriteProgress;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.GatewaySession;
+import io.unibus.gateway.session.Outlet;
+import io.unibus.gateway.session.WriteProgress;
+import io.unibus.gateway.view.GatewayException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.unibus.gateway.http;
 
 import io.unibus.gateway.Gateway;
-import io.unibus.gateway.GatewayException;
-import io.unibus.gateway.Operations;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.loopback.Exchange;
 import io.unibus.gateway.loopback.HttpProblem;
 import io.unibus.gateway.loopback.LoopbackServer;
+import io.unibus.gateway.operation.Operations;
+import io.unibus.gateway.view.GatewayException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

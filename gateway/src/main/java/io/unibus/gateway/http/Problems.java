@@ -1,8 +1,8 @@
 package io.unibus.gateway.http;
 
-import io.unibus.gateway.GatewayException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.GatewayException;
 
 /** The one place at which the gateway's errors become statuses and problem documents (RFC 9457). */
 final class Problems {

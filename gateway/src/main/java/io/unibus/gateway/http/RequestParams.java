@@ -2,11 +2,11 @@ package io.unibus.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.unibus.gateway.Content;
-import io.unibus.gateway.GatewayException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.loopback.Exchange;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.frame.MessageType;
 import java.net.URLDecoder;
 import java.util.ArrayList;

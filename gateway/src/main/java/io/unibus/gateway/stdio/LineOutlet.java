@@ -1,11 +1,11 @@
 package io.unibus.gateway.stdio;
 
-import io.unibus.gateway.Content;
-import io.unibus.gateway.GatewayException;
-import io.unibus.gateway.Outlet;
-import io.unibus.gateway.WriteProgress;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.Outlet;
+import io.unibus.gateway.session.WriteProgress;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.GatewayException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,14 +2,14 @@ package io.unibus.gateway.stdio;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.unibus.gateway.Content;
 import io.unibus.gateway.Gateway;
-import io.unibus.gateway.GatewayException;
-import io.unibus.gateway.GatewaySession;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.LineInput;
 import io.unibus.gateway.json.MalformedJsonException;
+import io.unibus.gateway.session.GatewaySession;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.GatewayException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -3,10 +3,10 @@ package io.unibus.cli.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.gateway.Content;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.LineInput;
+import io.unibus.gateway.view.Content;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,0 +1,58 @@
+package io.unibus.gateway.operation;
+
+import java.util.ArrayDeque;
+import java.util.function.LongConsumer;
+
+/**
+ * Turns a program's acknowledgements of items into confirmations of messages, of which some are skipped. A skipped one is confirmed
+ * together with the item before it, so that a saved position moves although no item follows. Thread-safe.
+ */
+final class Confirmations {
+    /** For each item that is not acknowledged, the number of messages before it. */
+    private final ArrayDeque<Long> open = new ArrayDeque<>(0);
+
+    private long messages;
+    private long acknowledged;
+    private LongConsumer confirm = count -> {};
+
+    /** Sets what gets the number of messages that are done, which may come again or out of order. */
+    void connect(LongConsumer confirm) {
+        synchronized (this) {
+            this.confirm = confirm;
+        }
+        confirmDone();
+    }
+
+    /** Counts a message that becomes the next item. */
+    synchronized void addItem() {
+        open.add(messages++);
+    }
+
+    /** Counts a message that the program does not get. */
+    void skip() {
+        synchronized (this) {
+            messages++;
+        }
+        confirmDone();
+    }
+
+    /** Notes that the program has taken this many items in all. */
+    void acknowledge(long items) {
+        synchronized (this) {
+            for (; acknowledged < items && !open.isEmpty(); acknowledged++) {
+                open.remove();
+            }
+        }
+        confirmDone();
+    }
+
+    private void confirmDone() {
+        LongConsumer target;
+        long done;
+        synchronized (this) {
+            target = confirm;
+            done = open.isEmpty() ? messages : open.element();
+        }
+        target.accept(done);
+    }
+}

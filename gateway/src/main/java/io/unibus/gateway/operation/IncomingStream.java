@@ -1,0 +1,111 @@
+package io.unibus.gateway.operation;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.session.PartSink;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.Item;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** An incoming call or job, between the client's handler, which waits here, and the program that answers. Thread-safe. */
+final class IncomingStream {
+    private record Answer(Optional<Content> last, Optional<CallException> error) {}
+
+    private final OpenRequest service;
+    private final OpenRequest stream;
+
+    /** The program's answer; empty if the stream has ended without one. */
+    private final CompletableFuture<Optional<Answer>> answer = new CompletableFuture<>();
+
+    /**
+     * @param service the request of {@code serve} or {@code work}
+     * @param sender sends a part before the last
+     */
+    IncomingStream(OpenRequest service, Consumer<Content> sender) {
+        this.service = service;
+        this.stream = service.session().incoming(new PartSink() {
+            @Override
+            public void send(Content part) {
+                sender.accept(part);
+            }
+
+            @Override
+            public void finish(Optional<Content> last, Optional<CallException> error) {
+                answered(new Answer(last, error));
+            }
+        });
+        stream.onCutShort(() -> answer.complete(Optional.empty()));
+    }
+
+    /** Offers a service until its request ends. */
+    static void offer(OpenRequest request, Supplier<ServiceHandle> service) {
+        try {
+            request.onEnd(service.get()::close);
+        } catch (IllegalStateException e) {
+            throw new GatewayException("conflict", String.valueOf(e.getMessage()));
+        }
+        request.items().openWithoutAcks();
+    }
+
+    private void answered(Answer given) {
+        answer.complete(Optional.of(given));
+        stream.succeed(Json.object());
+    }
+
+    OpenRequest stream() {
+        return stream;
+    }
+
+    /** Tells the program of it, and returns false if the offer has ended first. */
+    boolean announce(JsonMap fields, int bytes) throws InterruptedException {
+        boolean isTold = false;
+        try {
+            isTold = !stream.isEnded()
+                    && service.items()
+                            .put(new Item(
+                                    Json.object().with("stream", stream.id()).withAll(fields), bytes));
+        } finally {
+            if (isTold) {
+                stream.items().openSilently();
+            } else {
+                stream.cancel();
+            }
+        }
+        return isTold;
+    }
+
+    /**
+     * Waits for the program's answer, and returns false if there is none.
+     *
+     * @param reply takes the last part
+     * @throws CallException the program's error
+     * @throws InterruptedException when the call has ended, or the job is lost
+     */
+    boolean awaitAnswer(Consumer<Content> reply) throws InterruptedException {
+        Optional<Answer> given;
+        try {
+            given = answer.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+        given.flatMap(Answer::error).ifPresent(error -> {
+            throw error;
+        });
+        given.flatMap(Answer::last).ifPresent(reply);
+        return given.isPresent();
+    }
+
+    /** Ends it for both sides. */
+    void lost(CallException reason) {
+        answer.complete(Optional.of(new Answer(Optional.empty(), Optional.of(reason))));
+        stream.abort(GatewayException.of(reason));
+    }
+}

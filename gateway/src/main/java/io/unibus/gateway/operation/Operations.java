@@ -1,0 +1,108 @@
+package io.unibus.gateway.operation;
+
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.ClientEvents;
+import io.unibus.gateway.session.GatewayLimits;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.session.OpenRequest.Kind;
+import io.unibus.gateway.session.Operation;
+import io.unibus.gateway.session.Operation.Place;
+import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.Item;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+
+/** The table of the methods that every transport offers. A session handles those that refer to an open stream. */
+public final class Operations {
+    private static final int PROTOCOL = 1;
+
+    private static final Map<String, Operation> TABLE = Map.ofEntries(
+            plain("hello", Operations::hello),
+            plain("rooms.list", RoomOperations::list),
+            plain("rooms.create", RoomOperations::create),
+            plain("rooms.join", RoomOperations::join),
+            plain("rooms.leave", RoomOperations::leave),
+            plain("rooms.delete", RoomOperations::delete),
+            plain("rooms.rekey", RoomOperations::rekey),
+            plain("members.list", RoomOperations::members),
+            plain("members.invite", RoomOperations::invite),
+            plain("members.remove", RoomOperations::remove),
+            plain("invitations.list", InvitationOperations::list),
+            plain("invitations.accept", InvitationOperations::accept),
+            plain("strings.create", InvitationOperations::createString),
+            plain("strings.list", InvitationOperations::listStrings),
+            plain("strings.revoke", InvitationOperations::revokeString),
+            entry("publish", Kind.SHORT, Place.IN_ORDER, MessageOperations::publish),
+            entry("subscribe", Kind.STREAM, Place.REGISTRY, MessageOperations::subscribe),
+            entry("history", Kind.STREAM, Place.OWN_THREAD, MessageOperations::history),
+            entry(
+                    "page",
+                    Kind.SHORT,
+                    Place.OWN_THREAD,
+                    (request, params) -> request.succeed(HistoryPager.page(request, params))),
+            entry("request", Kind.WAITING, Place.IN_ORDER, CallOperations::request),
+            entry("call", Kind.STREAM, Place.OWN_THREAD, CallOperations::call),
+            entry("serve", Kind.STREAM, Place.REGISTRY, CallOperations::serve),
+            plain("present", CallOperations::present),
+            entry("presence", Kind.STREAM, Place.WORKER, CallOperations::presence),
+            plain("jobs.submit", JobOperations::submit),
+            plain("jobs.get", JobOperations::get),
+            plain("jobs.list", JobOperations::list),
+            entry("jobs.wait", Kind.WAITING, Place.WORKER, JobOperations::await),
+            entry("work", Kind.STREAM, Place.REGISTRY, JobOperations::work),
+            entry("events", Kind.STREAM, Place.WORKER, Operations::events));
+
+    private Operations() {}
+
+    private static Map.Entry<String, Operation> plain(String name, BiFunction<OpenRequest, JsonMap, JsonMap> code) {
+        return entry(name, Kind.SHORT, Place.WORKER, (request, params) -> request.succeed(code.apply(request, params)));
+    }
+
+    private static Map.Entry<String, Operation> entry(
+            String name, Kind kind, Place place, BiConsumer<OpenRequest, JsonMap> code) {
+        return Map.entry(name, new Operation(kind, place, code));
+    }
+
+    /** Returns the names of the methods, without {@code ack}, {@code cancel}, {@code send} and {@code finish}. */
+    public static SortedSet<String> names() {
+        return new TreeSet<>(TABLE.keySet());
+    }
+
+    /** Returns whether there is such a method, and it is a stream. */
+    public static boolean isStream(String name) {
+        return TABLE.containsKey(name) && find(name).kind() == Kind.STREAM;
+    }
+
+    /** Returns a method, or throws {@code unknown-method}. */
+    public static Operation find(String name) {
+        Operation operation = TABLE.get(name);
+        if (operation == null) {
+            throw new GatewayException(
+                    "unknown-method", "there is no such method; this gateway has " + String.join(", ", names()));
+        }
+        return operation;
+    }
+
+    private static JsonMap hello(OpenRequest request, JsonMap params) {
+        return Json.object()
+                .with("protocol", PROTOCOL)
+                .with("version", request.gateway().version())
+                .with("endpoint", request.client().endpoint().nkey())
+                .with("limits", GatewayLimits.toJson());
+    }
+
+    private static void events(OpenRequest request, JsonMap params) {
+        var unused = request.client(); // waits for the connection
+        request.watch(new ClientEvents.Watcher() {
+            @Override
+            public void event(JsonMap event) {
+                request.items().offerOrFail(new Item(event, 0));
+            }
+        });
+        request.items().open();
+    }
+}

@@ -1,0 +1,209 @@
+package io.unibus.gateway.session;
+
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.Item;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Sends the items of one stream, at most a window ahead of the program's acknowledgements. A source that can wait uses {@link
+ * #put}; another one uses {@link #offer}, whose items wait in a backlog. Thread-safe. Only the outlet is called with its lock.
+ */
+public final class ItemWindow {
+    /** The backlog at which a source should pause. It is large, because going on costs requests. */
+    private static final long PAUSE_BYTES = 8L << 20;
+
+    /** The backlog at which a stream whose source cannot pause fails. */
+    private static final long MOST_BYTES = 16L << 20;
+
+    private static final long LONGEST_WAIT_MILLIS = 60_000;
+
+    private final Json stream;
+    private final Outlet outlet;
+    private final GatewayLimits limits;
+    private final Consumer<GatewayException> abort;
+    private final ArrayDeque<Item> backlog = new ArrayDeque<>(0);
+
+    /** The sizes of the items that were sent and are not acknowledged. */
+    private final ArrayDeque<Integer> inFlight = new ArrayDeque<>(0);
+
+    private long backlogBytes;
+    private long inFlightBytes;
+    private long sent;
+    private boolean needsAcks = true;
+    private boolean isOpen;
+    private boolean isClosed;
+    private boolean isPaused;
+    private Optional<GatewayException> failure = Optional.empty();
+    private LongConsumer onAck = seq -> {};
+    private Runnable onResume = () -> {};
+
+    /** @param abort ends the request */
+    ItemWindow(Json stream, Outlet outlet, GatewayLimits limits, Consumer<GatewayException> abort) {
+        this.stream = stream;
+        this.outlet = outlet;
+        this.limits = limits;
+        this.abort = abort;
+    }
+
+    /**
+     * Connects a source that can pause. Call it before {@link #open}.
+     *
+     * @param acknowledged gets the number of items that the program has taken
+     * @param resume called when the backlog is gone, after {@link #offer} has returned false
+     */
+    public synchronized void connect(LongConsumer acknowledged, Runnable resume) {
+        onAck = acknowledged;
+        onResume = resume;
+    }
+
+    /** Tells the program that the stream is in effect, and lets items pass. */
+    public void open() {
+        synchronized (this) {
+            if (!isClosed) {
+                outlet.open(stream);
+            }
+        }
+        openSilently();
+    }
+
+    /** Tells the outlet where the stream begins in a history. */
+    public void beginsAfter(Supplier<String> cursor) {
+        outlet.beginsAfter(cursor);
+    }
+
+    /** Opens a stream whose items are limited otherwise. */
+    public void openWithoutAcks() {
+        synchronized (this) {
+            needsAcks = false;
+        }
+        open();
+    }
+
+    public void openSilently() {
+        synchronized (this) {
+            isOpen = true;
+        }
+        pump();
+    }
+
+    /** Waits for room in the window, and sends an item. Returns false if the stream has ended instead. */
+    public synchronized boolean put(Item item) throws InterruptedException {
+        while (!isClosed && !hasRoom()) {
+            wait(LONGEST_WAIT_MILLIS);
+        }
+        if (!isClosed) {
+            send(item);
+        }
+        return !isClosed;
+    }
+
+    /** Tells the program that an incoming stream has no further item. */
+    public synchronized void endItems() {
+        if (!isClosed) {
+            outlet.end(stream);
+        }
+    }
+
+    /** Sends an item now or later, and returns false if the source should pause. */
+    public synchronized boolean offer(Item item) {
+        if (isClosed || failure.isPresent()) {
+            return false;
+        }
+        if (backlog.isEmpty() && hasRoom()) {
+            send(item);
+            return true;
+        }
+        backlog.add(item);
+        countBacklog(item.weight());
+        isPaused = backlogBytes >= PAUSE_BYTES || limits.isBacklogFull();
+        return !isPaused;
+    }
+
+    /** Sends an item of a source that cannot pause, and fails the stream as {@code too-slow} if too much waits. */
+    public void offerOrFail(Item item) {
+        synchronized (this) {
+            if (offer(item) || failure.isPresent() || (backlogBytes < MOST_BYTES && !limits.isBacklogFull())) {
+                return;
+            }
+        }
+        failAfterBacklog(tooSlow());
+    }
+
+    public static GatewayException tooSlow() {
+        return new GatewayException(
+                "too-slow",
+                "more came than was taken and acknowledged, so later items are lost: begin again; a room with history loses nothing");
+    }
+
+    /** Takes no further item, and ends the request once those that wait were sent. */
+    void failAfterBacklog(GatewayException error) {
+        synchronized (this) {
+            failure = failure.or(() -> Optional.of(error));
+        }
+        pump();
+    }
+
+    void ack(long seq) {
+        long taken;
+        LongConsumer acknowledged;
+        synchronized (this) {
+            taken = Math.min(seq, sent);
+            while (!inFlight.isEmpty() && sent - inFlight.size() < taken) {
+                inFlightBytes -= inFlight.remove();
+            }
+            acknowledged = onAck;
+        }
+        acknowledged.accept(taken);
+        pump();
+    }
+
+    /** Sends what may be sent, and wakes the source. */
+    void pump() {
+        Optional<GatewayException> due;
+        Optional<Runnable> resume;
+        synchronized (this) {
+            while (!backlog.isEmpty() && hasRoom()) {
+                countBacklog(-backlog.element().weight());
+                send(backlog.remove());
+            }
+            notifyAll();
+            due = failure.filter(error -> backlog.isEmpty() || !isOpen);
+            resume = Optional.of(onResume).filter(action -> isPaused && backlog.isEmpty() && !isClosed);
+            isPaused &= resume.isEmpty();
+        }
+        due.ifPresentOrElse(abort, () -> resume.ifPresent(Runnable::run));
+    }
+
+    private boolean hasRoom() {
+        return isOpen
+                && inFlight.size() < GatewayLimits.WINDOW_ITEMS
+                && inFlightBytes < GatewayLimits.WINDOW_BYTES
+                && !outlet.isCongested();
+    }
+
+    private void send(Item item) {
+        if (needsAcks) {
+            inFlight.add(item.bytes());
+            inFlightBytes += item.bytes();
+        }
+        outlet.item(stream, ++sent, item.value());
+    }
+
+    private void countBacklog(long bytes) {
+        backlogBytes += bytes;
+        limits.addBacklog(bytes);
+    }
+
+    /** Drops what waits, and sends nothing from now on. */
+    synchronized void close() {
+        isClosed = true;
+        backlog.clear();
+        countBacklog(-backlogBytes);
+        notifyAll();
+    }
+}

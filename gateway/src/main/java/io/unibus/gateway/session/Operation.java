@@ -1,0 +1,21 @@
+package io.unibus.gateway.session;
+
+import io.unibus.gateway.json.JsonMap;
+import java.util.function.BiConsumer;
+
+/**
+ * One method of the gateway.
+ *
+ * @param code answers the request, now or later, or throws
+ */
+public record Operation(OpenRequest.Kind kind, Place place, BiConsumer<OpenRequest, JsonMap> code) {
+    /** The places at which the code of a method runs. */
+    public enum Place {
+        WORKER,
+        OWN_THREAD,
+        /** After the session's earlier requests of this method in this room. */
+        IN_ORDER,
+        /** After the earlier beginnings and ends of such streams in this room, so that a name that was given up is free. */
+        REGISTRY
+    }
+}

@@ -1,0 +1,155 @@
+package io.unibus.gateway.view;
+
+import io.unibus.client.AmbiguousRoomException;
+import io.unibus.client.CallException;
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.ClientException;
+import io.unibus.client.IdentityException;
+import io.unibus.client.MessageDroppedException;
+import io.unibus.client.OutboxFullException;
+import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.OutdatedLibraryException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.RevokedException;
+import io.unibus.client.RoomForgedException;
+import io.unibus.client.RoomForkedException;
+import io.unibus.client.RoomRolledBackException;
+import io.unibus.client.SealingException;
+import io.unibus.client.StateDirectoryException;
+import io.unibus.client.UnexpectedAnswerException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.UntrustedNodeException;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** The failure of a request, with the code by which programs decide. */
+public final class GatewayException extends RuntimeException {
+    /** The log of the failures that no program is told of. */
+    public static final System.Logger LOG = System.getLogger("io.unibus.gateway.Gateway");
+
+    private static final long serialVersionUID = 1L;
+    private static final int APPLICATION_ERROR = -32000;
+
+    private static final Map<String, Integer> NUMBERS = Map.of(
+            "parse-error", -32700,
+            "invalid-request", -32600,
+            "line-too-long", -32600,
+            "unknown-method", -32601,
+            "invalid-params", -32602,
+            "internal", -32603,
+            "cancelled", -32800);
+
+    private static final Map<Class<?>, String> CODES = Map.ofEntries(
+            Map.entry(AmbiguousRoomException.class, "ambiguous-room"),
+            Map.entry(ClientClosedException.class, "closed"),
+            Map.entry(IdentityException.class, "no-identity"),
+            Map.entry(MessageDroppedException.class, "dropped"),
+            Map.entry(OutboxFullException.class, "outbox-full"),
+            Map.entry(OutcomeUnknownException.class, "outcome-unknown"),
+            Map.entry(OutdatedLibraryException.class, "outdated-library"),
+            Map.entry(RevokedException.class, "revoked"),
+            Map.entry(RoomForgedException.class, "room-forged"),
+            Map.entry(RoomForkedException.class, "room-forked"),
+            Map.entry(RoomRolledBackException.class, "room-rolled-back"),
+            Map.entry(SealingException.class, "sealing"),
+            Map.entry(StateDirectoryException.class, "state-directory"),
+            Map.entry(UnexpectedAnswerException.class, "unexpected-answer"),
+            Map.entry(UnreachableException.class, "unreachable"),
+            Map.entry(UntrustedNodeException.class, "untrusted-node"));
+
+    private final String code;
+    private final int number;
+
+    /** Creates a failure of the gateway itself. */
+    public GatewayException(String code, String message) {
+        this(code, NUMBERS.getOrDefault(code, APPLICATION_ERROR), message, null);
+    }
+
+    private GatewayException(String code, int number, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.code = code;
+        this.number = number;
+    }
+
+    /** Returns the error for what an operation has thrown. Logs a failure that nobody has foreseen. */
+    public static GatewayException of(Throwable failure) {
+        if (failure instanceof CompletionException && failure.getCause() != null) {
+            return of(failure.getCause());
+        }
+        if (failure instanceof GatewayException known) {
+            return known;
+        }
+        if (failure instanceof ClientException client) {
+            return new GatewayException(codeOf(client), APPLICATION_ERROR, client.getMessage(), client);
+        }
+        if (failure instanceof IllegalArgumentException) {
+            return invalidParams(String.valueOf(failure.getMessage()));
+        }
+        LOG.log(System.Logger.Level.ERROR, "unexpected failure; please report it", failure);
+        return new GatewayException(
+                "internal", "the gateway has failed with " + failure.getClass().getName() + ": see its log");
+    }
+
+    private static String codeOf(ClientException failure) {
+        if (failure instanceof CallException call) {
+            return call.code();
+        }
+        if (failure instanceof ProblemException problem) {
+            return problem.code();
+        }
+        if (failure instanceof StateDirectoryException state && state.isInUse()) {
+            return "state-in-use";
+        }
+        return CODES.getOrDefault(failure.getClass(), "internal");
+    }
+
+    public static GatewayException invalidParams(String message) {
+        return new GatewayException("invalid-params", message);
+    }
+
+    public static GatewayException closed() {
+        return new GatewayException("closed", "the gateway is ending");
+    }
+
+    public String code() {
+        return code;
+    }
+
+    /** Returns the code of JSON-RPC. */
+    public int number() {
+        return number;
+    }
+
+    /** Returns {@code no}, {@code yes} or {@code unknown} if a call or a job has failed. */
+    public Optional<String> ran() {
+        return getCause() instanceof CallException call
+                ? Optional.of(call.ran().name().toLowerCase(Locale.ROOT))
+                : Optional.empty();
+    }
+
+    /** Returns the HTTP status of a node's refusal. */
+    public OptionalInt status() {
+        return getCause() instanceof ProblemException problem ? OptionalInt.of(problem.status()) : OptionalInt.empty();
+    }
+
+    /** Returns the message, which is never null. */
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+
+    /** Returns the error object of JSON-RPC. */
+    public JsonMap toJson() {
+        JsonMap data = Json.object().with("code", code).withOptional("ran", ran());
+        return Json.object()
+                .with("code", number)
+                .with("message", getMessage())
+                .with("data", status().isPresent() ? data.with("status", status().getAsInt()) : data);
+    }
+}
