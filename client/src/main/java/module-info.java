@@ -6,6 +6,7 @@ module io.unibus.client {
     requires java.net.http;
     requires jdk.security.auth;
     requires org.bouncycastle.lts.prov;
+    requires static com.google.errorprone.annotations;
 
     exports io.unibus.client;
     exports io.unibus.client.call;

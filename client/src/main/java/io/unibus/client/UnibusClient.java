@@ -4,6 +4,7 @@ import io.unibus.client.internal.room.ClientEngine;
 import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.client.internal.room.RoomDirectory;
 import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.runtime.ElasticPool;
 import io.unibus.client.invitation.InvitationStrings;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
@@ -179,7 +180,7 @@ public final class UnibusClient implements AutoCloseable {
      * @throws RevokedException when the identity is no longer on the allowlist
      */
     public void run() {
-        Thread closer = new Thread(this::close, "unibus-client-end");
+        Thread closer = ElasticPool.named("unibus-client-end").newThread(this::close);
         Runtime.getRuntime().addShutdownHook(closer);
         try {
             engine.ended().join();

@@ -40,7 +40,7 @@
  *   <li>the JVM's common pool: helps to verify a page of a history. Waits for nothing.
  *   <li>{@code unibus-probe-N} (one for each given URL, if there are several): finds a ready node at the start. Waits for it.
  *   <li>{@code unibus-timer-1} (1): hands due tasks to the others. Waits for nothing.
- *   <li>{@code unibus-client-end}: runs {@code close} after a fault, or at the end of the process. Waits for the
+ *   <li>{@code unibus-client-end-1}: runs {@code close} after a fault, or at the end of the process. Waits for the
  *       others.
  * </ul>
  *
@@ -54,8 +54,8 @@
  *       the keys.
  *   <li>the monitor of {@code RoomOutbox}; of {@code HistorySender}: the unsent messages; the frame that awaits its
  *       receipt.
- *   <li>the monitor of {@code PresenceClock}: all calls and the presence of a room; taken before that of
- *       {@code ChainUpdater}.
+ *   <li>{@code CallLock}: all calls and the presence of a room; taken before the monitor of {@code ChainUpdater}.
+ *   <li>the monitor of {@code JobLedger}: all jobs of a room.
  *   <li>the monitor of {@code SerialTask}: its state. What only one task uses needs no lock, such as cursors and
  *       unconfirmed frames.
  *   <li>{@code NatsLink#flushing}: one ping at a time; held while its answer is awaited.

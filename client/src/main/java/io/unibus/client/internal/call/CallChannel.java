@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 
 /**
  * The calls between an instance of this client and one other instance, in both directions, and the cipher of their frames. It
- * decides each call number of the other once, and is kept until no frame of that instance can be replayed. Methods need the
- * monitor of the clock.
+ * decides each call number of the other once, and is kept until no frame of that instance can be replayed. Guarded by the
+ * {@code CallLock}.
  */
 final class CallChannel {
     /** The maximum number of last messages that wait for a frame. The other side's probes replace those that are dropped. */
@@ -151,6 +151,7 @@ final class CallChannel {
 
     /** Handles the messages of an authentic frame. */
     void receive(List<CallMessage> messages) {
+        assert clock.lock().isHeld();
         long now = clock.now();
         usedAt = now;
         introduceAt = now + ACQUAINTANCE;
@@ -197,6 +198,7 @@ final class CallChannel {
 
     /** Takes the messages for the next frame, and has itself called again if more are due. */
     FrameDraft draft() {
+        assert clock.lock().isHeld();
         long now = clock.now();
         FrameDraft frame = new FrameDraft(++frames);
         while (!lastMessages.isEmpty() && frame.hasSpace()) {

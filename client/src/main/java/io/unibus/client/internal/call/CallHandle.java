@@ -1,9 +1,11 @@
 package io.unibus.client.internal.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.CallStream;
+import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.PresenceClock;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.CallMessage;
@@ -24,26 +26,30 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A side of a call for the threads of the program, which it blocks without the monitor. */
+/** A side of a call for the threads of the program, which it blocks without the lock. */
 abstract class CallHandle implements CallStream {
     private static final int OUTPUT_BUFFER_BYTES = 64 * 1024;
     /** A wait looks again after this time. The side's timers end it earlier. */
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
+    final CallLock lock;
     final PresenceClock clock;
+    final Runnable flush;
 
     private final CallSide side;
-    private final Runnable flush;
     /** Held while a part of the program is sent in pieces, which must not mix with those of another. */
     private final Object sending = new Object();
 
+    @GuardedBy("sending")
     private @Nullable OutputStream output;
+
     private @Nullable InputStream input;
     private @Nullable CallPart whole;
 
-    /** @param flush sends what is due; called without the monitor */
+    /** @param flush sends what is due; called without the lock */
     CallHandle(CallSide side, Runnable flush) {
         this.clock = side.clock;
+        this.lock = clock.lock();
         this.side = side;
         this.flush = flush;
     }
@@ -103,11 +109,11 @@ abstract class CallHandle implements CallStream {
         return true;
     }
 
-    /** Repeats an attempt with the monitor after each change of the side, until it succeeds. */
+    /** Repeats an attempt with the lock after each change of the side, until it succeeds. */
     final void await(BooleanSupplier attempt) {
         while (true) {
             CompletableFuture<Boolean> change;
-            synchronized (clock) {
+            synchronized (lock) {
                 if (attempt.getAsBoolean()) {
                     return;
                 }
@@ -124,7 +130,7 @@ abstract class CallHandle implements CallStream {
     }
 
     final void abort(CallException reason) {
-        synchronized (clock) {
+        synchronized (lock) {
             side.abort(reason);
         }
         flush.run();

@@ -1,11 +1,12 @@
 package io.unibus.client.internal.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.presence.AnnouncementCipher;
+import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.InstanceRoster;
 import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
-import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.TaskQueue;
@@ -23,7 +24,6 @@ import io.unibus.protocol.frame.SealedFrame;
 import io.unibus.protocol.message.Announcement;
 import io.unibus.protocol.message.CallMessage;
 import io.unibus.protocol.message.CallMessageCodec;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,8 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Opens what arrives for the calls of a room. A direct frame of a known channel is opened at once, on the thread that reads from
@@ -52,50 +50,70 @@ final class CallReceiver {
     private static final Set<FrameRefusal> EXPECTED =
             Set.of(FrameRefusal.REPLAYED, FrameRefusal.KEY_MISSING, FrameRefusal.EPOCH_OVER);
 
-    /**
-     * The parts that it works with.
-     *
-     * @param fetchChain has the room's chain fetched, after which {@link #chainFetched} is called
-     * @param onAnnounced called with the monitor after announcements were handled
-     */
-    record Parts(
-            PresenceClock clock,
-            AnnouncementCipher announcements,
-            InstanceRoster roster,
-            PresenceAnnouncer announcer,
-            LocalInstances instances,
-            Supplier<ChainState> latest,
-            SecureRandom random,
-            LaneReports reports,
-            Runnable fetchChain,
-            Runnable onAnnounced,
-            Runnable flush) {}
+    /** Learns what the receiver has done. */
+    interface Listener {
+        /** Handles, with the lock, that the roster has noted an announcement. */
+        void announced();
 
-    private final Parts parts;
+        /** Sends, without the lock, what a frame has made due. */
+        void frameHandled();
+    }
+
+    private final RoomCalls.Parts room;
+    private final AnnouncementCipher announcements;
+    private final InstanceRoster roster;
+    private final PresenceAnnouncer announcer;
+    private final LocalInstances instances;
+    private final Listener listener;
+    private final CallLock lock;
     private final PresenceClock clock;
     private final TaskQueue queue;
     /** The number of queued frames of each instance. Its later frames must not overtake them. */
+    @GuardedBy("lock")
     private final Map<InstanceId, Integer> queuedFrom = new HashMap<>();
     /** Announcements that name a link which is being fetched. */
+    @GuardedBy("lock")
     private final List<SealedFrame> parked = new ArrayList<>();
 
+    @GuardedBy("lock")
     private int queuedBytes;
+
+    @GuardedBy("lock")
     private long askAt;
+
+    @GuardedBy("lock")
     private long fetchAt;
+
+    @GuardedBy("lock")
     private boolean isFetchScheduled;
+
+    @GuardedBy("lock")
     private boolean isClosed;
 
     private interface Handling {
         void run() throws FrameRefusedException;
     }
 
-    CallReceiver(Parts parts, Consumer<Throwable> onFailure) {
-        this.parts = parts;
-        this.clock = parts.clock();
-        this.queue = new TaskQueue(clock.runtime(), ClientRuntime.Work.CALLS, onFailure);
+    CallReceiver(
+            RoomCalls.Parts room,
+            PresenceClock clock,
+            AnnouncementCipher announcements,
+            InstanceRoster roster,
+            PresenceAnnouncer announcer,
+            LocalInstances instances,
+            Listener listener) {
+        this.room = room;
+        this.clock = clock;
+        this.announcements = announcements;
+        this.roster = roster;
+        this.announcer = announcer;
+        this.instances = instances;
+        this.listener = listener;
+        this.lock = clock.lock();
+        this.queue = new TaskQueue(clock.runtime(), ClientRuntime.Work.CALLS, room.onFailure());
     }
 
-    /** Handles a frame of either kind. Never blocks; call it without the monitor. */
+    /** Handles a frame of either kind. Never blocks; call it without the lock. */
     void arrived(byte[] frame) {
         judge(frame, () -> {
             if (DirectHeader.isClaimedBy(frame)) {
@@ -115,19 +133,20 @@ final class CallReceiver {
             if (EXPECTED.contains(e.reason())) {
                 ClientLog.debug("dropped a frame of a call: {0}", e.getMessage());
             } else {
-                parts.reports().refused(e.reason(), frame, e.getMessage());
+                room.reports().refused(e.reason(), frame, e.getMessage());
             }
         }
-        parts.flush().run();
+        listener.frameHandled();
     }
 
     private void enqueue(SealedFrame announcement) {
-        synchronized (clock) {
+        synchronized (lock) {
             boolean unused = enqueue(announcement.array(), () -> receiveAnnouncement(announcement));
         }
     }
 
-    /** Queues the handling of a frame unless too many wait, and returns whether it did. Call it with the monitor. */
+    /** Queues the handling of a frame unless too many wait, and returns whether it did. */
+    @GuardedBy("lock")
     private boolean enqueue(byte[] frame, Handling handling) {
         int size = frame.length + FRAME_OVERHEAD;
         if (isClosed || queuedBytes + size > MOST_QUEUED_BYTES) {
@@ -138,7 +157,7 @@ final class CallReceiver {
             try {
                 judge(frame, handling);
             } finally {
-                synchronized (clock) {
+                synchronized (lock) {
                     queuedBytes -= size;
                 }
             }
@@ -146,15 +165,17 @@ final class CallReceiver {
         return true;
     }
 
-    /** Returns whether announcements have arrived that are not verified yet. Call it with the monitor. */
+    /** Returns whether announcements have arrived that are not verified yet. */
     boolean isVerifying() {
-        return queuedBytes > 0 || !parked.isEmpty();
+        synchronized (lock) {
+            return queuedBytes > 0 || !parked.isEmpty();
+        }
     }
 
     private void arrivedDirect(DirectHeader header, byte[] frame) throws FrameRefusedException {
         CallChannel channel;
-        synchronized (clock) {
-            channel = parts.instances()
+        synchronized (lock) {
+            channel = instances
                     .find(header.receiver())
                     .flatMap(self -> self.channel(header.sender()))
                     .orElse(null);
@@ -175,7 +196,7 @@ final class CallReceiver {
                 receive(channel.get(), header, frame);
             }
         } finally {
-            synchronized (clock) {
+            synchronized (lock) {
                 queuedFrom.computeIfPresent(header.sender(), (same, n) -> n == 1 ? null : n - 1);
             }
         }
@@ -183,13 +204,13 @@ final class CallReceiver {
 
     /** Returns the channel for a frame; empty if an instance is unknown. The sender is asked then, and will send again. */
     private Optional<CallChannel> connect(DirectHeader header) throws FrameRefusedException {
-        synchronized (clock) {
-            LocalInstance self = parts.instances().find(header.receiver()).orElse(null);
+        synchronized (lock) {
+            LocalInstance self = instances.find(header.receiver()).orElse(null);
             if (self == null || isClosed) {
                 return Optional.empty();
             }
             Optional<CallChannel> channel = self.channel(header.sender());
-            KnownInstance sender = parts.roster().find(header.sender()).orElse(null);
+            KnownInstance sender = roster.find(header.sender()).orElse(null);
             if (channel.isEmpty()
                     && sender != null
                     && self.channelsOf(sender.address().endpoint()) < InstanceRoster.MOST_KNOWN) {
@@ -197,7 +218,7 @@ final class CallReceiver {
             }
             if (channel.isEmpty() && sender == null && clock.now() >= askAt) {
                 askAt = clock.after(QUESTION_PAUSE);
-                parts.announcer().ask(Optional.empty(), Optional.of(header.sender()));
+                announcer.ask(Optional.empty(), Optional.of(header.sender()));
             }
             return channel;
         }
@@ -205,7 +226,7 @@ final class CallReceiver {
 
     private void receive(CallChannel channel, DirectHeader header, byte[] frame) throws FrameRefusedException {
         Endpoint sender = channel.other.address().endpoint();
-        ChainState state = parts.latest().get();
+        ChainState state = room.epochs().sealingState();
         AnnouncementCipher.requireMember(sender, state);
         byte[] content = channel.cipher.open(header, frame, clock.runtime().instant());
         AnnouncementCipher.requireNoFork(sender, header.head(), state);
@@ -215,12 +236,12 @@ final class CallReceiver {
         } catch (MalformedException e) {
             throw FrameRefusedException.malformed(e.getMessage());
         }
-        synchronized (clock) {
+        synchronized (lock) {
             if (header.head().number() > state.head().number()) {
                 fetchSoon();
             }
             // A removal may have come meanwhile, and would not have ended the calls that this frame opens.
-            AnnouncementCipher.requireMember(sender, parts.latest().get());
+            AnnouncementCipher.requireMember(sender, room.epochs().sealingState());
             if (!isClosed) {
                 channel.receive(messages);
             }
@@ -229,7 +250,7 @@ final class CallReceiver {
 
     private void receiveAnnouncement(SealedFrame frame) throws FrameRefusedException {
         try {
-            Optional<Announcement> announcement = parts.announcements().open(frame);
+            Optional<Announcement> announcement = announcements.open(frame);
             if (announcement.isPresent()) {
                 receive(announcement.get(), frame.header());
             }
@@ -237,7 +258,7 @@ final class CallReceiver {
             if (e.reason() != FrameRefusal.HEAD_UNKNOWN) {
                 throw e;
             }
-            synchronized (clock) {
+            synchronized (lock) {
                 if (parked.size() < MOST_PARKED) {
                     parked.add(frame);
                 }
@@ -247,48 +268,55 @@ final class CallReceiver {
     }
 
     private void receive(Announcement announcement, FrameHeader header) throws FrameRefusedException {
-        synchronized (clock) {
+        synchronized (lock) {
             if (isClosed) {
                 return;
             }
-            LocalInstance self = parts.instances().current();
+            LocalInstance self = instances.current();
             if (announcement instanceof Announcement.Here here) {
                 InstanceAddress address = new InstanceAddress(self.address().room(), header.sender(), here.key());
-                if (parts.roster().find(address.id()).isEmpty()) {
-                    self.key.agreeWith(address, parts.random()).close(); // refuses a key of low order
+                if (roster.find(address.id()).isEmpty()) {
+                    self.key.agreeWith(address, room.signer().random()).close(); // refuses a key of low order
                 }
-                parts.roster().note(address, here, header);
-                parts.onAnnounced().run();
+                roster.note(address, here, header);
+                listener.announced();
             } else if (announcement instanceof Announcement.Who who) {
                 Optional<InstanceAddress> named =
-                        who.instance().flatMap(parts.instances()::find).map(LocalInstance::address);
-                parts.announcer().answer(header.sender(), who, named);
+                        who.instance().flatMap(instances::find).map(LocalInstance::address);
+                announcer.answer(header.sender(), who, named);
             }
         }
     }
 
+    @GuardedBy("lock")
     private void fetchSoon() {
         if (!isFetchScheduled) {
             isFetchScheduled = true;
             clock.runtime().schedule(Duration.ofNanos(Math.max(0, fetchAt - clock.now())), () -> {
-                synchronized (clock) {
+                synchronized (lock) {
                     isFetchScheduled = false;
                     fetchAt = clock.after(FETCH_PAUSE);
                 }
-                parts.fetchChain().run();
+                room.fetchChain().run();
             });
         }
     }
 
-    /** Judges again the announcements that waited for links. Their senders repeat those that are dropped. Needs the monitor. */
+    /** Judges again the announcements that waited for links. Their senders repeat those that are dropped. */
     void chainFetched() {
-        long known = parts.latest().get().head().number();
-        parked.stream().filter(frame -> frame.header().head().number() <= known).forEach(this::enqueue);
-        parked.clear();
+        synchronized (lock) {
+            long known = room.epochs().sealingState().head().number();
+            parked.stream()
+                    .filter(frame -> frame.header().head().number() <= known)
+                    .forEach(this::enqueue);
+            parked.clear();
+        }
     }
 
-    /** Handles nothing more. Call it with the monitor. */
+    /** Handles nothing more. */
     void close() {
-        isClosed = true;
+        synchronized (lock) {
+            isClosed = true;
+        }
     }
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One end of one call: its two directions, its acknowledgements and its times. The bus keeps the order of frames but may lose
  * some. So a side that sees no progress sends a small probe, and its parts go again only if the answer misses some: a slow
- * network never carries them twice. Methods need the monitor of the clock.
+ * network never carries them twice. Guarded by the {@code CallLock}.
  */
 abstract class CallSide {
     static final long ACK_DELAY = Duration.ofMillis(50).toNanos();
@@ -177,6 +177,7 @@ abstract class CallSide {
     }
 
     final void wake() {
+        assert clock.lock().isHeld();
         if (route != null) {
             route.wake();
         }
@@ -240,6 +241,7 @@ abstract class CallSide {
     }
 
     final void end(Optional<CallException> reason) {
+        assert clock.lock().isHeld();
         if (!isOver) {
             isOver = true;
             failure = reason.orElse(null);
@@ -258,6 +260,7 @@ abstract class CallSide {
 
     /** Takes a part that is waiting, which makes space in the other side's window. */
     final CallMessage.Part take() {
+        assert clock.lock().isHeld();
         CallMessage.Part part = in.take();
         if (route != null && !in.hasEnded()) {
             ackSoon(clock.now());
@@ -270,6 +273,7 @@ abstract class CallSide {
 
     /** Returns whether a part fits into the window. If not, {@link #change} tells when to ask again. */
     final boolean hasSpace(int length) {
+        assert clock.lock().isHeld();
         awaitsSpace = !out.hasSpace(length);
         if (awaitsSpace && route != null) {
             wake(); // a reply may be held back

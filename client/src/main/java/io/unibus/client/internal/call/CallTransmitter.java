@@ -1,7 +1,9 @@
 package io.unibus.client.internal.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.presence.AnnouncementCipher;
+import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
 import io.unibus.client.internal.runtime.ClientRuntime;
@@ -27,14 +29,21 @@ final class CallTransmitter {
     /** The number of frames after which a thread leaves the rest to one of the client. */
     private static final int TURN = 8;
 
+    private final CallLock lock;
     private final PresenceClock clock;
     private final PresenceAnnouncer announcer;
     private final AnnouncementCipher announcements;
     private final Supplier<ChainState> latest;
     private final Supplier<Optional<BusLink>> permit;
     private final Consumer<byte[]> loopback;
+
+    @GuardedBy("lock")
     private final Set<CallChannel> ready = new LinkedHashSet<>();
+
+    @GuardedBy("lock")
     private boolean isSending;
+
+    @GuardedBy("lock")
     private boolean isScheduled;
     /** Used by the thread that is sending. */
     private ByteBuffer content = ByteBuffer.allocate(0);
@@ -51,6 +60,7 @@ final class CallTransmitter {
             Supplier<Optional<BusLink>> permit,
             Consumer<byte[]> loopback) {
         this.clock = clock;
+        this.lock = clock.lock();
         this.announcer = announcer;
         this.announcements = announcements;
         this.latest = latest;
@@ -58,27 +68,32 @@ final class CallTransmitter {
         this.loopback = loopback;
     }
 
-    /** Notes that a channel has messages. Call it with the monitor, and {@link #flush} after releasing that. */
+    /** Notes that a channel has messages. The next {@link #flush} sends them. */
     void ready(CallChannel channel) {
-        ready.add(channel);
+        synchronized (lock) {
+            ready.add(channel);
+        }
     }
 
-    /** Returns whether everything was handed to the link. Call it with the monitor. */
+    /** Returns whether everything was handed to the link. */
     boolean isIdle() {
-        return !isSending && !hasDue();
+        synchronized (lock) {
+            return !isSending && !hasDue();
+        }
     }
 
+    @GuardedBy("lock")
     private boolean hasDue() {
         return announcer.hasDue() || !ready.isEmpty();
     }
 
     /**
      * Sends what is due and may be sent, unless another thread does. If handlers or futures are about to run, it does so after
-     * them, so that their messages share frames. Call it without the monitor.
+     * them, so that their messages share frames. Call it without the lock.
      */
     void flush() {
         Runnable first = null;
-        synchronized (clock) {
+        synchronized (lock) {
             if (isSending || isScheduled || !hasDue()) {
                 return;
             }
@@ -91,11 +106,12 @@ final class CallTransmitter {
         send(first);
     }
 
+    @GuardedBy("lock")
     private void schedule() {
         isScheduled = true;
         clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> {
             Runnable first;
-            synchronized (clock) {
+            synchronized (lock) {
                 isScheduled = false;
                 first = next();
             }
@@ -108,7 +124,7 @@ final class CallTransmitter {
         try {
             for (int sent = 1; sending != null; sent++) {
                 sending.run();
-                synchronized (clock) {
+                synchronized (lock) {
                     isSending = false;
                     sending = sent < TURN ? next() : null;
                     if (sent == TURN && hasDue()) {
@@ -117,7 +133,7 @@ final class CallTransmitter {
                 }
             }
         } catch (RuntimeException | Error e) {
-            synchronized (clock) {
+            synchronized (lock) {
                 isSending = false;
             }
             throw e;
@@ -125,6 +141,7 @@ final class CallTransmitter {
     }
 
     /** Takes the next thing to send, and makes the caller the thread that is sending. */
+    @GuardedBy("lock")
     private @Nullable Runnable next() {
         BusLink link = hasDue() ? permit.get().orElse(null) : null;
         if (link == null) {

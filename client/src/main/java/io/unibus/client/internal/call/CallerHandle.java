@@ -12,12 +12,10 @@ import java.util.Optional;
 /** A call for the threads of its caller. */
 final class CallerHandle extends CallHandle implements OutgoingCall {
     private final CallerSide side;
-    private final Runnable flush;
 
     CallerHandle(CallerSide side, Runnable flush) {
         super(side, flush);
         this.side = side;
-        this.flush = flush;
     }
 
     @Override
@@ -28,7 +26,7 @@ final class CallerHandle extends CallHandle implements OutgoingCall {
 
     @Override
     void outputClosed() {
-        synchronized (clock) {
+        synchronized (lock) {
             side.out.end("", "");
             side.wake();
         }
@@ -42,7 +40,7 @@ final class CallerHandle extends CallHandle implements OutgoingCall {
 
     @Override
     public Optional<InstanceInfo> worker() {
-        synchronized (clock) {
+        synchronized (lock) {
             return side.worker();
         }
     }

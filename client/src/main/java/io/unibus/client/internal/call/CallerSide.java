@@ -22,6 +22,14 @@ final class CallerSide extends CallSide {
     /** Bounds a search in which workers keep coming and going. */
     private static final int MOST_ATTEMPTS = 256;
 
+    /** The progress of the current attempt. An unanswered opening is due again with each probe. */
+    private enum State {
+        SEEKING,
+        OPENING_DUE,
+        OPENING_SENT,
+        ANSWERED
+    }
+
     private final CallRequest request;
     private final Consumer<CallerSide> seekWorker;
     private final Consumer<CallerSide> onEnd;
@@ -42,12 +50,11 @@ final class CallerSide extends CallSide {
     private int attempts;
     private int openings;
     private long firstFrame;
-    private boolean owesOpening;
-    private boolean wasHeard;
+    private State state = State.SEEKING;
 
     /**
      * @param seekWorker finds the next worker, or ends the call
-     * @param onEnd called with the monitor
+     * @param onEnd called with the lock
      */
     CallerSide(
             PresenceClock clock,
@@ -104,19 +111,19 @@ final class CallerSide extends CallSide {
         worker = Optional.of(chosen);
         workerInfo = Optional.of(chosen.info());
         attempts++;
-        owesOpening = true;
+        state = State.OPENING_DUE;
         wake();
     }
 
     @Override
     void drainTo(FrameDraft frame, CallId call, long now) {
-        if (owesOpening) {
+        if (state == State.OPENING_DUE) {
             long millisLeft = deadline == PresenceClock.NEVER ? 0 : Math.max(1, (deadline - now) / 1_000_000);
             frame.add(new CallMessage.Open(call, request.service(), millisLeft, request.headers()));
             frame.wantsBounce = true;
             firstFrame = frame.number;
             openings++;
-            owesOpening = false;
+            state = State.OPENING_SENT;
         }
         frame.wantsBounce |= mayRepeat(); // silence alone would show a worker's death only after the usual deadline
         super.drainTo(frame, call, now);
@@ -124,19 +131,18 @@ final class CallerSide extends CallSide {
 
     @Override
     void receive(CallMessage message, long now) {
-        wasHeard = true;
-        owesOpening = false;
+        state = State.ANSWERED;
         super.receive(message, now);
     }
 
     @Override
     boolean awaitsAnswer() {
-        return !wasHeard || super.awaitsAnswer();
+        return state != State.ANSWERED || super.awaitsAnswer();
     }
 
     @Override
     void probe(long now) {
-        owesOpening = !wasHeard;
+        state = state == State.OPENING_SENT ? State.OPENING_DUE : state;
         super.probe(now);
     }
 
@@ -171,7 +177,7 @@ final class CallerSide extends CallSide {
      * @param hasAlternative whether another worker could get the call
      */
     void bounced(long frame, boolean hasAlternative) {
-        if (!wasHeard && (openings == 0 || (openings == 1 && firstFrame == frame))) {
+        if (state != State.ANSWERED && (openings == 0 || (openings == 1 && firstFrame == frame))) {
             detach(call -> Optional.of(new CallMessage.Cancel(call, CallException.CANCELLED)));
             seekAgain();
         } else if (hasAlternative && mayRepeat()) {
@@ -230,7 +236,7 @@ final class CallerSide extends CallSide {
         worker = Optional.empty();
         workerInfo = Optional.empty();
         openings = 0;
-        wasHeard = false;
+        state = State.SEEKING;
         seekWorker.accept(this);
     }
 

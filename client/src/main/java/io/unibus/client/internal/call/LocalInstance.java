@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An instance of this client: its key, and its channels to other instances. Methods need the monitor of the clock. */
+/** An instance of this client: its key, and its channels to other instances. Guarded by the {@code CallLock}. */
 final class LocalInstance implements AutoCloseable {
     private static final int SECRET_BYTES = 12;
 

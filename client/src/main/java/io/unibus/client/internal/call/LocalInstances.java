@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /**
  * The instances of this client in a room. A new one begins each day, so that its key protects no more than a day's calls; the
- * previous ones finish their calls. Methods need the monitor of the clock.
+ * previous ones finish their calls. Guarded by the {@code CallLock}.
  */
 final class LocalInstances {
     private static final Duration LIFETIME = Duration.ofDays(1);
@@ -37,10 +37,12 @@ final class LocalInstances {
     }
 
     LocalInstance current() {
+        assert clock.lock().isHeld();
         return all.get(all.size() - 1);
     }
 
     Optional<LocalInstance> find(InstanceId id) {
+        assert clock.lock().isHeld();
         for (LocalInstance instance : all) {
             if (instance.address().id().equals(id)) {
                 return Optional.of(instance);
@@ -50,6 +52,7 @@ final class LocalInstances {
     }
 
     List<CallChannel> channels() {
+        assert clock.lock().isHeld();
         return all.stream().flatMap(instance -> instance.channels().stream()).toList();
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.UnreachableException;
@@ -16,6 +17,7 @@ import io.unibus.client.internal.bus.BusSession;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.presence.AnnouncementCipher;
+import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.InstanceRoster;
 import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
@@ -66,6 +68,7 @@ public final class RoomCalls {
             Consumer<Throwable> onFailure) {}
 
     private final Parts parts;
+    private final CallLock lock = new CallLock();
     private final PresenceClock clock;
     private final PresenceWatchers watchers;
     private final InstanceRoster roster;
@@ -77,13 +80,17 @@ public final class RoomCalls {
     private final CallReceiver receiver;
     private final WorkerChooser chooser;
     private final ServiceTable services;
+
+    @GuardedBy("lock")
     private Optional<BusLink> lastLink = Optional.empty();
+
+    @GuardedBy("lock")
     private Optional<CallException> closed = Optional.empty();
 
     public RoomCalls(Parts parts) {
         Supplier<ChainState> latest = parts.epochs()::sealingState;
         this.parts = parts;
-        this.clock = new PresenceClock(parts.runtime(), this::tick, this::flush);
+        this.clock = new PresenceClock(parts.runtime(), lock, this::tick, this::flush);
         this.watchers = new PresenceWatchers(parts.runtime(), parts.reports()::handlerFailed, parts.onFailure());
         this.roster = new InstanceRoster(clock, latest, watchers::tell);
         this.subjects = new CallSubjects(parts.epochs().room(), parts.session(), this::wake);
@@ -95,25 +102,12 @@ public final class RoomCalls {
         this.chooser =
                 new WorkerChooser(clock, roster, announcer, instances, () -> link().isPresent(), this::isVerifying);
         this.services = new ServiceTable(clock, announcer, this::flush, parts.reports()::handlerFailed);
-        this.receiver = new CallReceiver(
-                new CallReceiver.Parts(
-                        clock,
-                        announcements,
-                        roster,
-                        announcer,
-                        instances,
-                        latest,
-                        parts.signer().random(),
-                        parts.reports(),
-                        parts.fetchChain(),
-                        chooser::review,
-                        this::flush),
-                parts.onFailure());
+        this.receiver = new CallReceiver(parts, clock, announcements, roster, announcer, instances, new Events());
     }
 
     /** Subscribes on the bus. */
     public void start() {
-        synchronized (clock) {
+        synchronized (lock) {
             subjects.add(BusSubjects.announcements(parts.epochs().room()), message -> arrived(message.bytes()));
             listen(instances.current());
             clock.wakeAt(clock.now());
@@ -124,7 +118,7 @@ public final class RoomCalls {
         SecureRandom random = parts.signer().random();
         InstanceKey key =
                 InstanceKey.generate(parts.epochs().room(), parts.signer().endpoint(), random);
-        return new LocalInstance(key, clock, new ChannelOwner(), random);
+        return new LocalInstance(key, clock, new Events(), random);
     }
 
     private LocalInstance nextInstance() {
@@ -139,7 +133,17 @@ public final class RoomCalls {
         subjects.add(instance.inbox + ".*", message -> bounced(instance, message.id()));
     }
 
-    private final class ChannelOwner implements CallChannel.Owner {
+    private final class Events implements CallChannel.Owner, CallReceiver.Listener {
+        @Override
+        public void announced() {
+            chooser.review();
+        }
+
+        @Override
+        public void frameHandled() {
+            flush();
+        }
+
         @Override
         public void ready(CallChannel channel) {
             transmitter.ready(channel);
@@ -161,7 +165,7 @@ public final class RoomCalls {
     }
 
     private void bounced(LocalInstance instance, String replySubject) {
-        synchronized (clock) {
+        synchronized (lock) {
             instance.channels().forEach(channel -> channel.bounced(replySubject, chooser::hasWorkerFor));
         }
         flush();
@@ -185,14 +189,14 @@ public final class RoomCalls {
 
     /** Sends what has waited for the link or the chain. Never blocks. */
     public void wake() {
-        synchronized (clock) {
+        synchronized (lock) {
             Optional<BusLink> link = link();
             if (link.isPresent() && lastLink.isPresent() && !link.equals(lastLink)) {
                 announcer.reconnected();
                 chooser.reconnected();
                 instances.channels().forEach(CallChannel::reconnected);
             }
-            lastLink = link.or(() -> lastLink);
+            lastLink = link.isPresent() ? link : lastLink;
             chooser.review();
         }
         flush();
@@ -201,7 +205,7 @@ public final class RoomCalls {
 
     /** Ends the calls with members that the chain no longer has. Never blocks. */
     public void chainFetched() {
-        synchronized (clock) {
+        synchronized (lock) {
             ChainState state = parts.epochs().sealingState();
             roster.tick(clock.now());
             for (CallChannel channel : instances.channels()) {
@@ -229,7 +233,7 @@ public final class RoomCalls {
         return whileOpen(() -> {
             announcer.add(service);
             return () -> {
-                synchronized (clock) {
+                synchronized (lock) {
                     announcer.remove(service);
                 }
                 flush();
@@ -239,7 +243,7 @@ public final class RoomCalls {
 
     private <T> T whileOpen(Supplier<T> change) {
         T result;
-        synchronized (clock) {
+        synchronized (lock) {
             if (closed.isPresent()) {
                 throw new ClientClosedException(closed.get().getMessage());
             }
@@ -309,26 +313,20 @@ public final class RoomCalls {
         Duration left = WorkerChooser.ANSWER_TIME.minusNanos(clock.now() - rollCalledAt());
         if (!left.isNegative()) {
             unused =
-                    parts.runtime().await(() -> false, left) || parts.runtime().await(this::hasVerifiedAll, LINK_LIMIT);
+                    parts.runtime().await(() -> false, left) || parts.runtime().await(() -> !isVerifying(), LINK_LIMIT);
         }
         return known();
     }
 
     private long rollCalledAt() {
-        synchronized (clock) {
+        synchronized (lock) {
             return announcer.rollCalledAt();
-        }
-    }
-
-    private boolean hasVerifiedAll() {
-        synchronized (clock) {
-            return !receiver.isVerifying();
         }
     }
 
     /** Returns the instances that are present as far as is known now. Never blocks. */
     public List<InstanceInfo> known() {
-        synchronized (clock) {
+        synchronized (lock) {
             return roster.present().stream().map(KnownInstance::info).toList();
         }
     }
@@ -343,7 +341,7 @@ public final class RoomCalls {
 
     /** Takes no further call, and says so. Those that run go on. */
     public void leave() {
-        synchronized (clock) {
+        synchronized (lock) {
             services.clear();
             announcer.leave();
         }
@@ -353,28 +351,24 @@ public final class RoomCalls {
 
     /** Returns whether no handler runs, and all callers have their replies. */
     public boolean isIdle() {
-        synchronized (clock) {
-            return services.isIdle();
-        }
+        return services.isIdle();
     }
 
     /** Returns whether there have been calls lately, so that a removal must not go unnoticed. */
     public boolean hasChannels() {
-        synchronized (clock) {
+        synchronized (lock) {
             return !instances.channels().isEmpty();
         }
     }
 
     /** Returns whether nothing waits for the link. */
     public boolean hasSentAll() {
-        synchronized (clock) {
-            return transmitter.isIdle();
-        }
+        return transmitter.isIdle();
     }
 
     /** Ends all calls and refuses further ones. Tells the other sides if the link still takes it. */
     public void abortAll(CallException reason) {
-        synchronized (clock) {
+        synchronized (lock) {
             closed = closed.or(() -> Optional.of(reason));
             receiver.close();
             chooser.abortAll(reason);
@@ -386,7 +380,7 @@ public final class RoomCalls {
     /** Ends all calls, unsubscribes, and wipes the keys. */
     public void close(CallException reason) {
         abortAll(reason);
-        synchronized (clock) {
+        synchronized (lock) {
             clock.stop();
             instances.close();
             subjects.remove("");

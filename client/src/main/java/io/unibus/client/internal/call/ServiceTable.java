@@ -1,9 +1,11 @@
 package io.unibus.client.internal.call;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
 import io.unibus.client.internal.runtime.ClientRuntime;
@@ -25,12 +27,19 @@ final class ServiceTable {
 
     private static final int CALL_OVERHEAD = 1_024;
 
+    private final CallLock lock;
     private final PresenceClock clock;
     private final PresenceAnnouncer announcer;
     private final Runnable flush;
     private final Consumer<Throwable> onHandlerFailed;
+
+    @GuardedBy("lock")
     private final Map<String, Service> services = new HashMap<>();
+
+    @GuardedBy("lock")
     private final Map<Endpoint, Long> heldBytes = new HashMap<>();
+
+    @GuardedBy("lock")
     private int running;
 
     private final class Service implements ServiceHandle {
@@ -51,14 +60,14 @@ final class ServiceTable {
         }
 
         private boolean isIdle() {
-            synchronized (clock) {
+            synchronized (lock) {
                 return handlers == 0;
             }
         }
 
         @Override
         public void close() {
-            synchronized (clock) {
+            synchronized (lock) {
                 if (services.remove(offer.name(), this)) {
                     announcer.remove(announced);
                 }
@@ -70,68 +79,76 @@ final class ServiceTable {
     ServiceTable(
             PresenceClock clock, PresenceAnnouncer announcer, Runnable flush, Consumer<Throwable> onHandlerFailed) {
         this.clock = clock;
+        this.lock = clock.lock();
         this.announcer = announcer;
         this.flush = flush;
         this.onHandlerFailed = onHandlerFailed;
     }
 
-    /** Adds a service. Call it with the monitor. */
     ServiceHandle add(ServiceOffer offer, CallHandler handler) {
-        Service service = new Service(offer, handler);
-        announcer.add(service.announced);
-        services.put(offer.name(), service);
-        return service;
+        synchronized (lock) {
+            Service service = new Service(offer, handler);
+            announcer.add(service.announced);
+            services.put(offer.name(), service);
+            return service;
+        }
     }
 
-    /** Takes no further call. Call it with the monitor. */
+    /** Takes no further call. */
     void clear() {
-        services.clear();
+        synchronized (lock) {
+            services.clear();
+        }
     }
 
-    /** Returns whether no handler runs, and all callers have their replies. Call it with the monitor. */
+    /** Returns whether no handler runs, and all callers have their replies. */
     boolean isIdle() {
-        return running == 0 && heldBytes.isEmpty();
+        synchronized (lock) {
+            return running == 0 && heldBytes.isEmpty();
+        }
     }
 
     /**
-     * Starts the handler of a call, or refuses it. Call it with the monitor.
+     * Starts the handler of a call, or refuses it.
      *
      * @param isCrowded whether the caller is one of too many instances of its endpoint
      */
     void admit(WorkerSide call, boolean isCrowded) {
-        String name = call.opening().service();
-        Endpoint caller = call.caller().endpoint();
-        Service service = services.get(name);
-        if (heldBytes.getOrDefault(caller, 0L) > MOST_HELD_BYTES) {
-            String text = "the worker holds too many replies that this member has not fetched";
-            call.detach(id -> Optional.of(new CallMessage.End(id, 1, CallException.BUSY, text)));
-        } else if (service == null) {
-            finish(call, CallException.UNKNOWN_SERVICE, "the worker no longer offers " + name);
-        } else if (!service.offer.allows(caller)) {
-            finish(call, CallException.NOT_ALLOWED, "the worker does not offer " + name + " to " + caller);
-        } else if (isCrowded) {
-            finish(
-                    call,
-                    CallException.BUSY,
-                    "too many instances of " + caller + " have called lately: try again later");
-        } else if (service.handlers >= service.offer.concurrency()) {
-            finish(call, CallException.BUSY, "all workers of " + name + " are busy: try again later");
-        } else {
-            service.handlers++;
-            running++;
-            clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> run(service, call));
+        synchronized (lock) {
+            String name = call.opening().service();
+            Endpoint caller = call.caller().endpoint();
+            Service service = services.get(name);
+            if (heldBytes.getOrDefault(caller, 0L) > MOST_HELD_BYTES) {
+                String text = "the worker holds too many replies that this member has not fetched";
+                call.detach(id -> Optional.of(new CallMessage.End(id, 1, CallException.BUSY, text)));
+            } else if (service == null) {
+                finish(call, CallException.UNKNOWN_SERVICE, "the worker no longer offers " + name);
+            } else if (!service.offer.allows(caller)) {
+                finish(call, CallException.NOT_ALLOWED, "the worker does not offer " + name + " to " + caller);
+            } else if (isCrowded) {
+                finish(
+                        call,
+                        CallException.BUSY,
+                        "too many instances of " + caller + " have called lately: try again later");
+            } else if (service.handlers >= service.offer.concurrency()) {
+                finish(call, CallException.BUSY, "all workers of " + name + " are busy: try again later");
+            } else {
+                service.handlers++;
+                running++;
+                clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> run(service, call));
+            }
         }
     }
 
     private void run(Service service, WorkerSide call) {
         boolean isWanted;
-        synchronized (clock) {
+        synchronized (lock) {
             isWanted = !call.isOver();
             call.runOn(Thread.currentThread());
         }
         Optional<Throwable> thrown = isWanted ? handle(service.handler, call) : Optional.empty();
         Optional<CallException> error = thrown.map(HandlerErrors::errorFor);
-        synchronized (clock) {
+        synchronized (lock) {
             call.runOn(null);
             boolean unused = Thread.interrupted();
             service.handlers--; // before the end goes out, so that the caller's next call finds the place free
@@ -165,12 +182,15 @@ final class ServiceTable {
         }
     }
 
+    @GuardedBy("lock")
     private void finish(WorkerSide call, String code, String text) {
         Endpoint caller = call.caller().endpoint();
         long held = CALL_OVERHEAD + CallMessageCodec.lengthBound(call.opening()) + call.out.heldBytes();
         heldBytes.merge(caller, held, Long::sum);
         call.finish(code, text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH)), () -> {
-            heldBytes.computeIfPresent(caller, (same, sum) -> sum == held ? null : sum - held);
+            synchronized (lock) {
+                heldBytes.computeIfPresent(caller, (same, sum) -> sum == held ? null : sum - held);
+            }
             clock.runtime().signal();
         });
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each call to the instance with the fewest of this client's open calls, and asks the room when it knows none. Queue
- * groups cannot do this: any member could swallow or copy their messages. Methods need the monitor of the clock.
+ * groups cannot do this: any member could swallow or copy their messages. Guarded by the {@code CallLock}.
  */
 final class WorkerChooser {
     /** The time within which workers answer. */
@@ -66,6 +66,7 @@ final class WorkerChooser {
 
     /** Gives a call to a worker, now or when one has answered, or ends it. */
     void seek(CallerSide call) {
+        assert clock.lock().isHeld();
         String service = call.request().service();
         if (!answeredAt.containsKey(service)) { // the workers that it has heard of by chance may not be all
             askAt = 0;
@@ -122,6 +123,7 @@ final class WorkerChooser {
 
     /** Looks again for each call that has no worker: an announcement has come, the link is back, or time has passed. */
     void review() {
+        assert clock.lock().isHeld();
         if (!searches.isEmpty()) {
             long now = clock.now();
             ask(now);

@@ -41,7 +41,7 @@ final class WorkerHandle extends CallHandle implements IncomingCall {
 
     @Override
     public boolean isCancelled() {
-        synchronized (clock) {
+        synchronized (lock) {
             return side.failure().isPresent();
         }
     }

@@ -1,6 +1,6 @@
 /**
  * The calls of a room. A {@code CallSide} is one end of one call, a {@code CallChannel} joins two instances, and {@code
- * RoomCalls} holds everything together. All state is guarded by the monitor of the room's {@code PresenceClock}.
+ * RoomCalls} holds everything together. All state is guarded by the room's {@code CallLock}.
  *
  * <p><b>Calls go between two instances, unsigned.</b> Each run of a client in a room announces an X25519 key in a
  * signed frame. Calls are encrypted with a key of the two instances, and travel between their inboxes. The caller picks

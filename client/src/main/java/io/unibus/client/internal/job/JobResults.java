@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.UnreachableException;
@@ -33,8 +34,14 @@ final class JobResults {
     private final RecordStore records;
     private final ClientRuntime runtime;
     private final Runnable onAwaited;
+
+    @GuardedBy("ledger")
     private final Map<JobEntry, List<CompletableFuture<JobResult>>> awaited = new HashMap<>();
+
+    @GuardedBy("ledger")
     private final Set<CompletableFuture<JobResult>> incomplete = new LinkedHashSet<>();
+
+    @GuardedBy("ledger")
     private Optional<ClientException> closed = Optional.empty();
 
     JobResults(JobLedger ledger, RecordStore records, ClientRuntime runtime, Runnable onAwaited) {
@@ -59,19 +66,23 @@ final class JobResults {
         }
     }
 
-    /** Returns whether the program waits for a job. Call it with the ledger's monitor. */
     boolean isAwaited(JobEntry job) {
-        return awaited.containsKey(job);
+        synchronized (ledger) {
+            return awaited.containsKey(job);
+        }
     }
 
-    /** Returns whether the program waits for any job. Call it with the ledger's monitor. */
     boolean isAnyAwaited() {
-        return !awaited.isEmpty();
+        synchronized (ledger) {
+            return !awaited.isEmpty();
+        }
     }
 
-    /** Has the waiters of a job completed on other threads. Call it with the ledger's monitor. */
+    /** Has the waiters of a job completed on other threads. */
     void ended(JobEntry job) {
-        Optional.ofNullable(awaited.remove(job)).ifPresent(all -> all.forEach(result -> deliver(job, result)));
+        synchronized (ledger) {
+            Optional.ofNullable(awaited.remove(job)).ifPresent(all -> all.forEach(result -> deliver(job, result)));
+        }
     }
 
     private void deliver(JobEntry job, CompletableFuture<JobResult> result) {

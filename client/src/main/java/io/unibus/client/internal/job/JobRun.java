@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.job.IncomingJob;
@@ -19,8 +20,14 @@ final class JobRun {
     private final RecordOrigin origin;
     private final int attempt;
     private final long ticket;
+
+    @GuardedBy("this")
     private JobRecord.Done result;
+
+    @GuardedBy("this")
     private @Nullable Thread thread;
+
+    @GuardedBy("this")
     private boolean isCancelled;
 
     JobRun(RecordOrigin origin, int attempt, long ticket) {

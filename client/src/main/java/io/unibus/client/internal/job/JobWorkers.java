@@ -1,14 +1,13 @@
 package io.unibus.client.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.client.internal.runtime.TaskQueue;
 import io.unibus.client.job.JobHandler;
-import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.message.JobRecord;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,43 +18,42 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** The work of this client on the jobs of a room: chooses jobs, keeps their leases, and runs the handlers. Thread-safe. */
 final class JobWorkers {
     /** The number of the oldest free jobs among which a worker chooses, beyond those that it can start. */
     private static final int CHOICE = 256;
 
-    /**
-     * The parts that workers need.
-     *
-     * @param clock returns nanoseconds that are not negative
-     * @param listeningSince returns the time since which the history is followed without an outage; empty during one
-     * @param isAwaited tells whether the program waits for the result of a job
-     * @param onFailure receives a failure that must end the room
-     */
-    record Parts(
-            JobLedger ledger,
-            RecordStore records,
-            Endpoint self,
-            ClientRuntime runtime,
-            LongSupplier clock,
-            Supplier<OptionalLong> listeningSince,
-            Supplier<RoomCalls> presence,
-            Predicate<JobEntry> isAwaited,
-            Consumer<Throwable> onHandlerFailed,
-            Consumer<Throwable> onFailure) {}
+    /** The time of leases, in nanoseconds that are not negative. */
+    interface LeaseClock {
+        long now();
 
-    private final Parts parts;
+        /** Returns the time since which the history is followed without an outage; empty during one. */
+        OptionalLong listeningSince();
+    }
+
+    private final RoomJobs.Parts room;
+    private final LeaseClock clock;
+    private final RecordStore records;
+    private final JobResults results;
+
+    @GuardedBy("itself")
     private final JobLedger ledger;
+
     private final SerialTask review;
     private final TaskQueue writes;
+
+    @GuardedBy("ledger")
     private final Map<String, Service> services = new LinkedHashMap<>();
+
+    @GuardedBy("ledger")
     private final Map<JobEntry, Attempt> attempts = new LinkedHashMap<>();
+
+    @GuardedBy("ledger")
     private long timerAt = JobLease.NEVER;
+
+    @GuardedBy("ledger")
     private boolean isLeaving;
 
     private final class Service implements ServiceHandle {
@@ -76,7 +74,7 @@ final class JobWorkers {
         /** {@inheritDoc} Their outcomes are stored by then. */
         @Override
         public boolean awaitIdle(Duration limit) {
-            return parts.runtime().await(() -> hasNo(attempt -> attempt.isOf(this)), limit);
+            return room.runtime().await(() -> hasNo(attempt -> attempt.isOf(this)), limit);
         }
 
         @Override
@@ -121,15 +119,18 @@ final class JobWorkers {
 
     private record Candidate(JobEntry job, long dueAt) {}
 
-    JobWorkers(Parts parts) {
-        this.parts = parts;
-        this.ledger = parts.ledger();
-        this.review = new SerialTask(parts.runtime(), ClientRuntime.Work.CALLS, this::review, parts.onFailure());
-        this.writes = new TaskQueue(parts.runtime(), ClientRuntime.Work.CALLS, parts.onFailure());
+    JobWorkers(RoomJobs.Parts room, LeaseClock clock, JobLedger ledger, RecordStore records, JobResults results) {
+        this.room = room;
+        this.clock = clock;
+        this.ledger = ledger;
+        this.records = records;
+        this.results = results;
+        this.review = new SerialTask(room.runtime(), ClientRuntime.Work.CALLS, this::review, room.onFailure());
+        this.writes = new TaskQueue(room.runtime(), ClientRuntime.Work.CALLS, room.onFailure());
     }
 
     ServiceHandle add(ServiceOffer offer, JobHandler handler) {
-        Service service = new Service(offer, handler, parts.presence().get().announceJobs(offer));
+        Service service = new Service(offer, handler, room.presence().get().announceJobs(offer));
         synchronized (ledger) {
             services.put(offer.name(), service);
         }
@@ -143,15 +144,16 @@ final class JobWorkers {
     }
 
     private void review() {
-        List<InstanceInfo> present = hasServices() ? parts.presence().get().known() : List.of();
+        List<InstanceInfo> present = hasServices() ? room.presence().get().known() : List.of();
         synchronized (ledger) {
-            long now = parts.clock().getAsLong();
+            long now = clock.now();
             List.copyOf(attempts.values()).forEach(attempt -> update(attempt, now));
             if (ledger.isCurrent() && !isLeaving) {
-                parts.listeningSince().get().ifPresent(since -> {
-                    services.values().forEach(service -> fill(service, present, since, now));
-                    endAbandoned(since, now);
-                });
+                OptionalLong since = clock.listeningSince();
+                if (since.isPresent()) {
+                    services.values().forEach(service -> fill(service, present, since.getAsLong(), now));
+                    endAbandoned(since.getAsLong(), now);
+                }
             }
             for (Attempt attempt : attempts.values()) {
                 attempt.lease.takeDue(now).ifPresent(record -> writes.add(() -> write(attempt.lease, record)));
@@ -160,6 +162,7 @@ final class JobWorkers {
         }
     }
 
+    @GuardedBy("ledger")
     private void update(Attempt attempt, long now) {
         attempt.lease.update(now, ledger.isCurrent());
         if (attempt.lease.state() == JobLease.State.HELD && attempt.run.isEmpty()) {
@@ -173,6 +176,7 @@ final class JobWorkers {
     }
 
     /** Claims as many jobs as a service has places for, first those whose turn came first. */
+    @GuardedBy("ledger")
     private void fill(Service service, List<InstanceInfo> present, long listeningSince, long now) {
         long places = service.offer.concurrency()
                 - attempts.values().stream()
@@ -199,15 +203,16 @@ final class JobWorkers {
         due.stream()
                 .sorted(Comparator.comparingLong(Candidate::dueAt))
                 .limit(places)
+                .toList()
                 .forEach(candidate -> claim(candidate.job(), Optional.of(service), now));
     }
 
     /** Ends the jobs whose last worker is lost. Who waits for one does so too, since no worker may be left. */
+    @GuardedBy("ledger")
     private void endAbandoned(long listeningSince, long now) {
         for (JobEntry job : ledger.inLastAttempt()) {
             Service service = services.get(job.service);
-            boolean cares =
-                    (service != null && service.takes(job)) || parts.isAwaited().test(job);
+            boolean cares = (service != null && service.takes(job)) || results.isAwaited(job);
             if (cares && !attempts.containsKey(job) && isDue(job.freeAt(listeningSince), now)) {
                 claim(job, Optional.empty(), now);
             }
@@ -215,6 +220,7 @@ final class JobWorkers {
     }
 
     /** Returns whether a time has come. If not, there is a review at that time. */
+    @GuardedBy("ledger")
     private boolean isDue(long time, long now) {
         if (time > now) {
             wakeAt(time, now);
@@ -222,10 +228,11 @@ final class JobWorkers {
         return time <= now;
     }
 
+    @GuardedBy("ledger")
     private void wakeAt(long time, long now) {
         if (time < timerAt) {
             timerAt = time;
-            parts.runtime().schedule(Duration.ofNanos(Math.max(0, time - now)), () -> {
+            room.runtime().schedule(Duration.ofNanos(Math.max(0, time - now)), () -> {
                 synchronized (ledger) {
                     if (timerAt != time) {
                         return; // an earlier one has taken its place
@@ -237,15 +244,16 @@ final class JobWorkers {
         }
     }
 
+    @GuardedBy("ledger")
     private void claim(JobEntry job, Optional<Service> service, long now) {
-        JobLease lease = new JobLease(job, parts.self(), parts.records().newTicket(), now);
+        JobLease lease = new JobLease(job, room.signer().endpoint(), records.newTicket(), now);
         attempts.put(job, new Attempt(job, lease, service));
     }
 
     private void write(JobLease lease, JobRecord record) {
-        var unused = parts.records().write(record).whenComplete((read, failure) -> {
+        var unused = records.write(record).whenComplete((read, failure) -> {
             synchronized (ledger) {
-                lease.written(record, failure == null, parts.clock().getAsLong());
+                lease.written(record, failure == null, clock.now());
             }
             wake();
         });
@@ -259,7 +267,7 @@ final class JobWorkers {
         }
         JobHandler handler = attempt.service.get().handler;
         JobRun run = new JobRun(attempt.job.origin(), attempt.job.attempts(), attempt.lease.ticket());
-        CompletableFuture<Optional<JobRecord>> content = parts.records().read(attempt.job.origin());
+        CompletableFuture<Optional<JobRecord>> content = records.read(attempt.job.origin());
         attempt.run = Optional.of(run);
         attempt.content = content;
         var unused = content.exceptionally(failure -> Optional.empty())
@@ -267,16 +275,15 @@ final class JobWorkers {
                         record -> finish(
                                 attempt,
                                 record.orElse(null) instanceof JobRecord.Job job
-                                        ? run.run(handler, job, parts.onHandlerFailed())
+                                        ? run.run(handler, job, room.onHandlerFailed())
                                         : Optional.empty()),
-                        parts.runtime().executor(ClientRuntime.Work.CALLS));
+                        room.runtime().executor(ClientRuntime.Work.CALLS));
     }
 
     private void finish(Attempt attempt, Optional<JobRecord.Done> outcome) {
         synchronized (ledger) {
             attempt.run = Optional.empty();
-            outcome.ifPresentOrElse(
-                    done -> attempt.lease.finish(done, parts.clock().getAsLong()), attempt.lease::giveUp);
+            outcome.ifPresentOrElse(done -> attempt.lease.finish(done, clock.now()), attempt.lease::giveUp);
         }
         wake();
     }

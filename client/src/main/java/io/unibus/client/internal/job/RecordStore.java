@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.Receipt;
 import io.unibus.client.internal.codec.DecodedMessage;
@@ -35,7 +36,11 @@ final class RecordStore {
     private final Function<FrameMessage, CompletableFuture<Receipt>> publisher;
     private final ClientRuntime runtime;
     private final SecureRandom random;
+
+    @GuardedBy("this")
     private final Map<RecordOrigin, Kept> kept = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private int keptBytes;
 
     RecordStore(

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.Receipt;
@@ -56,42 +57,38 @@ public final class RoomJobs implements JobQueue {
             Consumer<Throwable> onFailure) {}
 
     private final Parts parts;
-    private final long begunAt;
+
+    @GuardedBy("itself")
     private final JobLedger ledger;
+
     private final HistoryFollower history;
     private final RecordStore records;
     private final JobResults results;
     private final JobWorkers workers;
 
     /** The jobs of this client that are on their way to the history, by ticket and by key. */
+    @GuardedBy("ledger")
     private final Map<Long, CompletableFuture<JobEntry>> byTicket = new HashMap<>();
 
+    @GuardedBy("ledger")
     private final Map<JobEntry.Key, CompletableFuture<JobEntry>> byKey = new HashMap<>();
 
     /** True if a message was read since the last look. Older ones may have left the history for it. */
+    @GuardedBy("ledger")
     private boolean hasRead;
 
+    @GuardedBy("ledger")
     private boolean isClosed;
 
     public RoomJobs(Parts parts) {
         this.parts = parts;
-        this.begunAt = parts.runtime().nanoTime();
+        LedgerFeed feed = new LedgerFeed();
         this.ledger = new JobLedger(parts.chain()::wasMember, this::ended);
-        this.history = parts.follower().apply(new LedgerFeed());
+        this.history = parts.follower().apply(feed);
         this.records = new RecordStore(
                 history, parts.publisher(), parts.runtime(), parts.signer().random());
         this.results = new JobResults(ledger, records, parts.runtime(), this::wake);
-        this.workers = new JobWorkers(new JobWorkers.Parts(
-                ledger,
-                records,
-                parts.signer().endpoint(),
-                parts.runtime(),
-                this::now,
-                this::listeningSince,
-                parts.presence(),
-                results::isAwaited,
-                parts.onHandlerFailed(),
-                parts.onFailure()));
+        this.workers = new JobWorkers(parts, feed, ledger, records, results);
     }
 
     /** Returns the follower, to which the room's lane must pass its events. */
@@ -120,15 +117,6 @@ public final class RoomJobs implements JobQueue {
         });
     }
 
-    private long now() {
-        return parts.runtime().nanoTime() - begunAt;
-    }
-
-    private OptionalLong listeningSince() {
-        OptionalLong since = history.liveSince();
-        return since.isPresent() ? OptionalLong.of(since.getAsLong() - begunAt) : since;
-    }
-
     private void ended(JobEntry job) {
         results.ended(job);
     }
@@ -137,16 +125,31 @@ public final class RoomJobs implements JobQueue {
         workers.wake();
     }
 
-    private final class LedgerFeed implements HistoryFollower.Reader {
+    private final class LedgerFeed implements HistoryFollower.Reader, JobWorkers.LeaseClock {
+        private final long begunAt = parts.runtime().nanoTime();
+
+        @Override
+        public long now() {
+            return parts.runtime().nanoTime() - begunAt;
+        }
+
+        @Override
+        public OptionalLong listeningSince() {
+            OptionalLong since = history.liveSince();
+            return since.isPresent() ? OptionalLong.of(since.getAsLong() - begunAt) : since;
+        }
+
         @Override
         public void read(List<DecodedMessage> messages) {
-            change(() -> {
+            synchronized (ledger) {
                 long now = now();
                 hasRead |= !messages.isEmpty();
                 messages.forEach(message -> RecordStore.decode(message).ifPresent(one -> apply(message, one, now)));
-            });
+            }
+            wake();
         }
 
+        @GuardedBy("ledger")
         private void apply(DecodedMessage message, JobRecord record, long now) {
             RecordOrigin origin = RecordOrigin.of(message);
             if (parts.chain().wasRemovedAfter(parts.signer().endpoint(), origin.link())) {
@@ -164,22 +167,22 @@ public final class RoomJobs implements JobQueue {
 
         @Override
         public void expired(long position) {
-            change(() -> ledger.expireUpTo(position));
+            change(locked -> locked.expireUpTo(position));
         }
 
         @Override
         public void reachedEnd() {
-            change(ledger::reachedEnd);
+            change(JobLedger::reachedEnd);
         }
 
         @Override
         public void wentBack() {
-            change(ledger::restart);
+            change(JobLedger::restart);
         }
 
-        private void change(Runnable change) {
+        private void change(Consumer<JobLedger> change) {
             synchronized (ledger) {
-                change.run();
+                change.accept(ledger);
             }
             wake();
         }

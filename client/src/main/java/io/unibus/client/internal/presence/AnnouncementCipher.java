@@ -1,5 +1,6 @@
 package io.unibus.client.internal.presence;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.runtime.ClientRuntime;
@@ -34,6 +35,8 @@ public final class AnnouncementCipher implements AutoCloseable {
     private final RoomEpochs epochs;
     private final EncryptedRoomCodec.FrameSigner signer;
     private final ClientRuntime runtime;
+
+    @GuardedBy("this")
     private @Nullable FrameSealer sealer;
 
     public AnnouncementCipher(RoomEpochs epochs, EncryptedRoomCodec.FrameSigner signer, ClientRuntime runtime) {

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 /**
  * The instances of a room that have announced themselves, and which of them are present. An announcement counts only if it is
  * newer than the last one of its instance, which is remembered for longer than a frame is accepted: so replays change nothing.
- * Limits are for each endpoint, so that a flood of instances harms no other member. Guarded by the {@link PresenceClock}.
+ * Limits are for each endpoint, so that a flood of instances harms no other member. Guarded by the {@link CallLock}.
  */
 public final class InstanceRoster {
     /** The time for which a silent instance is remembered: the five minutes by which a clock may be ahead, five more, and a margin. */
@@ -43,7 +43,7 @@ public final class InstanceRoster {
     private final Map<InstanceId, KnownInstance> present = new LinkedHashMap<>();
     private final Map<Endpoint, Integer> knownCounts = new HashMap<>();
 
-    /** @param events called with the monitor */
+    /** @param events called with the lock */
     public InstanceRoster(PresenceClock clock, Supplier<ChainState> latest, Consumer<PresenceEvent> events) {
         this.clock = clock;
         this.latest = latest;
@@ -51,11 +51,13 @@ public final class InstanceRoster {
     }
 
     public Optional<KnownInstance> find(InstanceId id) {
+        assert clock.lock().isHeld();
         return Optional.ofNullable(known.get(id));
     }
 
     /** Returns a view of the instances that are present, in the order of their coming. */
     public Collection<KnownInstance> present() {
+        assert clock.lock().isHeld();
         return Collections.unmodifiableCollection(present.values());
     }
 
@@ -81,6 +83,7 @@ public final class InstanceRoster {
     }
 
     private KnownInstance update(InstanceAddress address, Announcement.Here here, boolean isMine) {
+        assert clock.lock().isHeld();
         boolean wasPresent = present.containsKey(address.id());
         boolean isPresent = here.intervalMillis() > 0 && !here.leaves() && (wasPresent || isMine || hasSpace(address));
         InstanceInfo info = describe(address, isPresent ? here.services() : List.of(), isMine);

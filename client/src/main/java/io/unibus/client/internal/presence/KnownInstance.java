@@ -4,7 +4,7 @@ import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.ServiceInfo;
 import io.unibus.protocol.frame.InstanceAddress;
 
-/** An instance whose signed announcement was verified, or one of this client. Guarded by the {@link PresenceClock}. */
+/** An instance whose signed announcement was verified, or one of this client. Guarded by the {@link CallLock}. */
 public final class KnownInstance {
     private final InstanceAddress address;
     InstanceInfo info;

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Decides what this client announces in a room, and when. It is present once it has served or asked for presence. Announcements
- * wait here until they can be sealed, and say what is true then. Guarded by the {@link PresenceClock}.
+ * wait here until they can be sealed, and say what is true then. Guarded by the {@link CallLock}.
  */
 public final class PresenceAnnouncer {
     private static final Duration INTERVAL = Duration.ofSeconds(15);
@@ -143,6 +143,7 @@ public final class PresenceAnnouncer {
 
     /** Asks the instances that offer a service, or one instance, or all that are present. */
     public void ask(Optional<String> service, Optional<InstanceId> instance) {
+        assert clock.lock().isHeld();
         due.add(new DueWho(service, instance));
     }
 
@@ -152,6 +153,7 @@ public final class PresenceAnnouncer {
      * @param named the instance of this client that it names, if any
      */
     public void answer(Endpoint asker, Announcement.Who who, Optional<InstanceAddress> named) {
+        assert clock.lock().isHeld();
         if (due.size() >= MOST_DUE) {
             return;
         }
@@ -173,11 +175,13 @@ public final class PresenceAnnouncer {
     }
 
     public boolean hasDue() {
+        assert clock.lock().isHeld();
         return !due.isEmpty();
     }
 
     /** Returns the time at which all who are present were first asked; {@link PresenceClock#NEVER} before that. */
     public long rollCalledAt() {
+        assert clock.lock().isHeld();
         return rollCalledAt;
     }
 

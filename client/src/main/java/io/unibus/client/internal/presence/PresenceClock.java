@@ -3,10 +3,7 @@ package io.unibus.client.internal.presence;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import java.time.Duration;
 
-/**
- * The monotonic clock and the one timer of the presence and calls of a room. Times are nanoseconds since its creation. Its
- * monitor guards all their state, and is never held across the bus, a signature or a handler.
- */
+/** The monotonic clock and the one timer of the presence and calls of a room. Times are nanoseconds since its creation. */
 public final class PresenceClock {
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -17,6 +14,7 @@ public final class PresenceClock {
     private static final long HORIZON = Duration.ofSeconds(10).toNanos();
 
     private final ClientRuntime runtime;
+    private final CallLock lock;
     private final long origin;
     private final Runnable tick;
     private final Runnable afterTick;
@@ -25,11 +23,12 @@ public final class PresenceClock {
     private boolean isStopped;
 
     /**
-     * @param tick does what is due, with the monitor, and calls {@link #wakeAt} for all that is not
-     * @param afterTick runs after it, without the monitor
+     * @param tick does what is due, with the lock, and calls {@link #wakeAt} for all that is not
+     * @param afterTick runs after it, without the lock
      */
-    public PresenceClock(ClientRuntime runtime, Runnable tick, Runnable afterTick) {
+    public PresenceClock(ClientRuntime runtime, CallLock lock, Runnable tick, Runnable afterTick) {
         this.runtime = runtime;
+        this.lock = lock;
         this.origin = runtime.nanoTime();
         this.tick = tick;
         this.afterTick = afterTick;
@@ -37,6 +36,10 @@ public final class PresenceClock {
 
     public ClientRuntime runtime() {
         return runtime;
+    }
+
+    public CallLock lock() {
+        return lock;
     }
 
     public long now() {
@@ -48,8 +51,9 @@ public final class PresenceClock {
         return now() + (duration.compareTo(LONGEST) > 0 ? LONGEST : duration).toNanos();
     }
 
-    /** Makes sure of a tick at that time. Call it with the monitor. */
+    /** Makes sure of a tick at that time. */
     public void wakeAt(long time) {
+        assert lock.isHeld();
         if (time < tickAt - GRAIN) {
             tickAt = time + GRAIN - time % GRAIN;
             if (!isTicking) {
@@ -76,7 +80,7 @@ public final class PresenceClock {
     }
 
     private void run(long at) {
-        synchronized (this) {
+        synchronized (lock) {
             if (at != tickAt || isStopped) {
                 return;
             }
@@ -92,7 +96,8 @@ public final class PresenceClock {
         afterTick.run();
     }
 
-    public synchronized void stop() {
+    public void stop() {
+        assert lock.isHeld();
         isStopped = true;
     }
 }
