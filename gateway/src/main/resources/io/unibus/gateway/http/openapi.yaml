@@ -452,6 +452,22 @@ components:
         Decide by `code`. 400: a wrong request. 401: the token. 403: a foreign Host or Origin, or not allowed. 404, 409,
         413: as usual. 502: the worker or the bus has failed. 503: try again (`no-worker`, `busy`, `unreachable`).
         504: a deadline, or an unknown outcome. A node's refusal keeps its status. `ran` says whether a handler has run.
+        `x-codes` lists the codes for each status, except those of nodes and handlers.
+      x-codes:
+        "400": [invalid-params, invalid-request]
+        "401": [unauthorized]
+        "403": [foreign-host, foreign-origin, not-allowed, removed, revoked]
+        "404": [job-not-found, not-found, unknown-service, unknown-stream]
+        "405": [method-not-allowed]
+        "409": [ambiguous-room, cancelled, conflict, ended, state-in-use]
+        "413": [too-large]
+        "500": [internal, sealing, state-directory]
+        "502": [abandoned, bad-options, dropped, failed, line-too-long, no-identity, outdated-library, parse-error,
+          peer-lost, room-forged, room-forked, room-rolled-back, unexpected-answer, unknown-call, unknown-method,
+          untrusted-node]
+        "503": [busy, closed, no-worker, outbox-full, overloaded, too-slow, unreachable]
+        "504": [deadline, expired, outcome-unknown]
+        "505": [http-version]
       content: {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}
   parameters:
     Last-Event-ID: {name: Last-Event-ID, in: header, schema: {type: string}, description: "Replaces `from`, `after` and `ago_ms`."}
@@ -491,7 +507,17 @@ components:
         protocol: {type: integer, format: int64}
         version: {type: string}
         endpoint: {type: string}
-        limits: {type: object}
+        limits: {$ref: "#/components/schemas/Limits"}
+    Limits:
+      type: object
+      required: [line_bytes, requests, request_bytes, streams, window_items, window_bytes]
+      properties:
+        line_bytes: {type: integer, format: int64}
+        requests: {type: integer, format: int64}
+        request_bytes: {type: integer, format: int64}
+        streams: {type: integer, format: int64}
+        window_items: {type: integer, format: int64}
+        window_bytes: {type: integer, format: int64}
     History:
       type: object
       properties:
