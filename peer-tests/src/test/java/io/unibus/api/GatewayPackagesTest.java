@@ -1,6 +1,5 @@
 package io.unibus.api;
 
-
 import io.unibus.api.GatewayDescription.Field;
 import java.io.IOException;
 import java.nio.file.Files;

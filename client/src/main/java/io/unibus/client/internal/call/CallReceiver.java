@@ -59,7 +59,7 @@ final class CallReceiver {
         void frameHandled();
     }
 
-    private final RoomCalls.Parts room;
+    private final CallContext room;
     private final AnnouncementCipher announcements;
     private final InstanceRoster roster;
     private final PresenceAnnouncer announcer;
@@ -95,7 +95,7 @@ final class CallReceiver {
     }
 
     CallReceiver(
-            RoomCalls.Parts room,
+            CallContext room,
             PresenceClock clock,
             AnnouncementCipher announcements,
             InstanceRoster roster,

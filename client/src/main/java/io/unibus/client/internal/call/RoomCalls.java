@@ -13,9 +13,6 @@ import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.bus.BusLink;
-import io.unibus.client.internal.bus.BusSession;
-import io.unibus.client.internal.chain.RoomEpochs;
-import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.presence.AnnouncementCipher;
 import io.unibus.client.internal.presence.CallLock;
 import io.unibus.client.internal.presence.InstanceRoster;
@@ -23,7 +20,6 @@ import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
 import io.unibus.client.internal.presence.PresenceWatchers;
-import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
@@ -49,25 +45,7 @@ public final class RoomCalls {
 
     private static final Duration LINK_LIMIT = Duration.ofSeconds(5);
 
-    /**
-     * The parts of the room that calls need.
-     *
-     * @param permit returns the link on which the room is granted, unless its members are in doubt; {@link #wake} follows when
-     *     that changes
-     * @param fetchChain has the chain fetched
-     * @param onFailure receives a failure that must end the room
-     */
-    public record Parts(
-            RoomEpochs epochs,
-            EncryptedRoomCodec.FrameSigner signer,
-            ClientRuntime runtime,
-            BusSession session,
-            LaneReports reports,
-            Supplier<Optional<BusLink>> permit,
-            Runnable fetchChain,
-            Consumer<Throwable> onFailure) {}
-
-    private final Parts parts;
+    private final CallContext parts;
     private final CallLock lock = new CallLock();
     private final PresenceClock clock;
     private final PresenceWatchers watchers;
@@ -87,7 +65,7 @@ public final class RoomCalls {
     @GuardedBy("lock")
     private Optional<CallException> closed = Optional.empty();
 
-    public RoomCalls(Parts parts) {
+    public RoomCalls(CallContext parts) {
         Supplier<ChainState> latest = parts.epochs()::sealingState;
         this.parts = parts;
         this.clock = new PresenceClock(parts.runtime(), lock, this::tick, this::flush);

@@ -33,7 +33,7 @@ final class JobWorkers {
         OptionalLong listeningSince();
     }
 
-    private final RoomJobs.Parts room;
+    private final JobContext room;
     private final LeaseClock clock;
     private final RecordStore records;
     private final JobResults results;
@@ -119,7 +119,7 @@ final class JobWorkers {
 
     private record Candidate(JobEntry job, long dueAt) {}
 
-    JobWorkers(RoomJobs.Parts room, LeaseClock clock, JobLedger ledger, RecordStore records, JobResults results) {
+    JobWorkers(JobContext room, LeaseClock clock, JobLedger ledger, RecordStore records, JobResults results) {
         this.room = room;
         this.clock = clock;
         this.ledger = ledger;

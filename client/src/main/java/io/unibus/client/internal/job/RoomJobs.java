@@ -3,21 +3,15 @@ package io.unibus.client.internal.job;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
-import io.unibus.client.Receipt;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.codec.DecodedMessage;
-import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.receive.HistoryFollower;
-import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
-import io.unibus.protocol.frame.FrameMessage;
-import io.unibus.protocol.frame.KnownChain;
 import io.unibus.protocol.message.JobRecord;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,8 +22,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The jobs of an encrypted room with history. It begins with their first use. Thread-safe; closed by its room. */
 public final class RoomJobs implements JobQueue {
@@ -39,24 +31,7 @@ public final class RoomJobs implements JobQueue {
     /** The lowest rate that a submission waits for. The job travels to the node, and back as its receipt. */
     private static final int MIN_BYTES_PER_SECOND = 8_000;
 
-    /**
-     * The parts of the room that jobs need.
-     *
-     * @param follower makes a follower of the room's history
-     * @param presence returns the room's calls, which only a worker needs
-     * @param onFailure receives a failure that must end the room
-     */
-    public record Parts(
-            KnownChain chain,
-            EncryptedRoomCodec.FrameSigner signer,
-            ClientRuntime runtime,
-            Function<HistoryFollower.Reader, HistoryFollower> follower,
-            Function<FrameMessage, CompletableFuture<Receipt>> publisher,
-            Supplier<RoomCalls> presence,
-            Consumer<Throwable> onHandlerFailed,
-            Consumer<Throwable> onFailure) {}
-
-    private final Parts parts;
+    private final JobContext parts;
 
     @GuardedBy("itself")
     private final JobLedger ledger;
@@ -80,7 +55,7 @@ public final class RoomJobs implements JobQueue {
     @GuardedBy("ledger")
     private boolean isClosed;
 
-    public RoomJobs(Parts parts) {
+    public RoomJobs(JobContext parts) {
         this.parts = parts;
         LedgerFeed feed = new LedgerFeed();
         this.ledger = new JobLedger(parts.chain()::wasMember, this::ended);

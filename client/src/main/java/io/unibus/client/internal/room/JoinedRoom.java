@@ -8,6 +8,7 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.RoomRef;
 import io.unibus.client.UnexpectedAnswerException;
 import io.unibus.client.internal.bus.BusLink;
+import io.unibus.client.internal.call.CallContext;
 import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.chain.ChainUpdater;
 import io.unibus.client.internal.chain.MemberKeeper;
@@ -15,6 +16,7 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.codec.HeadSightings;
 import io.unibus.client.internal.codec.RoomCodec;
+import io.unibus.client.internal.job.JobContext;
 import io.unibus.client.internal.job.RoomJobs;
 import io.unibus.client.internal.receive.ReadStart;
 import io.unibus.client.internal.runtime.ClientFailures;
@@ -97,7 +99,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
      */
     public RoomCalls calls() {
         if (calls.get() == null) {
-            RoomCalls begun = new RoomCalls(new RoomCalls.Parts(
+            RoomCalls begun = new RoomCalls(new CallContext(
                     epochs.orElseThrow(this::notEncrypted),
                     client.signer(),
                     client.runtime(),
@@ -125,7 +127,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
             if (room.policy().history().isEmpty()) {
                 throw withoutHistory();
             }
-            RoomJobs begun = new RoomJobs(new RoomJobs.Parts(
+            RoomJobs begun = new RoomJobs(new JobContext(
                     known.chain(),
                     client.signer(),
                     client.runtime(),

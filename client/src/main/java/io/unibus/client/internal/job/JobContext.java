@@ -1,0 +1,30 @@
+package io.unibus.client.internal.job;
+
+import io.unibus.client.Receipt;
+import io.unibus.client.internal.call.RoomCalls;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.receive.HistoryFollower;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.frame.KnownChain;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The parts of the room that jobs need.
+ *
+ * @param follower makes a follower of the room's history
+ * @param presence returns the room's calls, which only a worker needs
+ * @param onFailure receives a failure that must end the room
+ */
+public record JobContext(
+        KnownChain chain,
+        EncryptedRoomCodec.FrameSigner signer,
+        ClientRuntime runtime,
+        Function<HistoryFollower.Reader, HistoryFollower> follower,
+        Function<FrameMessage, CompletableFuture<Receipt>> publisher,
+        Supplier<RoomCalls> presence,
+        Consumer<Throwable> onHandlerFailed,
+        Consumer<Throwable> onFailure) {}
