@@ -13,7 +13,7 @@ import io.unibus.mcp.ExposedServer;
 import io.unibus.mcp.McpService;
 import io.unibus.mcp.RootsPolicy;
 import io.unibus.mcp.http.HttpExposure;
-import io.unibus.mcp.stdio.StdioServer;
+import io.unibus.mcp.stdio.StdioExposure;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +110,7 @@ final class McpExposeCommand extends BusRoomCommand {
 
     private ExposedServer stdioServer(ServiceOffer offer, StderrNotices notices) {
         requireProgram(command.get(0));
-        return new StdioServer(new ServerProgram(command), offer.concurrency(), roots(), notices::tell);
+        return new StdioExposure(new ServerProgram(command), offer.concurrency(), roots(), notices::tell);
     }
 
     /** Serves until a signal comes or the room is lost, and closes the server. */

@@ -3,6 +3,7 @@ package io.unibus.mcp.stdio;
 import io.unibus.client.CallException;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.LineStream;
 import io.unibus.mcp.Envelope;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.unibus.mcp.stdio;
 
 import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
+import io.unibus.gateway.json.LineStream;
 import io.unibus.mcp.Envelope;
 import io.unibus.mcp.RefusedMessageException;
 import io.unibus.mcp.RootsPolicy;

@@ -16,7 +16,7 @@ import io.unibus.mcp.McpService;
 import io.unibus.mcp.RemoteServer;
 import io.unibus.mcp.RootsPolicy;
 import io.unibus.mcp.stdio.StdioBridge;
-import io.unibus.mcp.stdio.StdioServer;
+import io.unibus.mcp.stdio.StdioExposure;
 import io.unibus.protocol.Endpoint;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -379,8 +379,8 @@ final class StdioBridgeIT {
     }
 
     private AutoCloseable expose(BusRoom room, ServiceOffer offer, List<String> command) {
-        StdioServer server =
-                new StdioServer(new ServerProgram(command), offer.concurrency(), RootsPolicy.WITHHOLD, log::add);
+        StdioExposure server =
+                new StdioExposure(new ServerProgram(command), offer.concurrency(), RootsPolicy.WITHHOLD, log::add);
         ServiceHandle offered = room.serve(offer, server);
         opened.push(() -> {
             offered.close();

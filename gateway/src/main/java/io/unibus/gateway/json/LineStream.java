@@ -1,4 +1,4 @@
-package io.unibus.mcp.stdio;
+package io.unibus.gateway.json;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,7 +8,7 @@ import java.time.Duration;
  * The bytes of one line after the other, without holding a whole line: it ends before each line feed, until {@link #nextLine}. One
  * thread reads it. Closing it has no effect.
  */
-final class LineStream extends InputStream {
+public final class LineStream extends InputStream {
     private final InputStream source;
     private final byte[] buffer = new byte[16 * 1024];
     private int position;
@@ -17,12 +17,12 @@ final class LineStream extends InputStream {
     private volatile long waitsSince;
     private volatile boolean isWaiting;
 
-    LineStream(InputStream source) {
+    public LineStream(InputStream source) {
         this.source = source;
     }
 
     /** Moves to the next line that is not empty, and returns false if the source ends first. */
-    boolean nextLine() throws IOException {
+    public boolean nextLine() throws IOException {
         while (isInLine && fill()) {
             isInLine = buffer[position++] != '\n';
         }
@@ -34,7 +34,7 @@ final class LineStream extends InputStream {
     }
 
     /** Returns whether the reader has waited for the source for longer than this. Any thread may ask. */
-    boolean isSilentFor(Duration time) {
+    public boolean isSilentFor(Duration time) {
         return isWaiting && System.nanoTime() - waitsSince > time.toNanos();
     }
 

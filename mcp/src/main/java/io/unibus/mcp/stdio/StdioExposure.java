@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /** Runs a process of an MCP server for each call. The process ends with the call, and the call with the process. */
-public final class StdioServer implements ExposedServer {
+public final class StdioExposure implements ExposedServer {
     private final ServerProcess.Starter starter;
     private final int places;
     private final RootsPolicy roots;
@@ -24,7 +24,7 @@ public final class StdioServer implements ExposedServer {
      * @param places the number of calls that the offer admits at once
      * @param log takes lines for the operator, which may have any characters
      */
-    public StdioServer(ServerProcess.Starter starter, int places, RootsPolicy roots, Consumer<String> log) {
+    public StdioExposure(ServerProcess.Starter starter, int places, RootsPolicy roots, Consumer<String> log) {
         this.starter = starter;
         this.places = places;
         this.roots = roots;
