@@ -28,5 +28,10 @@
       <groupId>io.undertow</groupId>
       <artifactId>undertow-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -8,6 +8,7 @@ import io.unibus.gateway.session.ClientEvents;
 import io.unibus.gateway.session.GatewayContext;
 import io.unibus.gateway.session.GatewaySession;
 import io.unibus.gateway.session.Outlet;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.RoomId;
 import java.time.Duration;
@@ -78,12 +79,13 @@ public final class Gateway implements AutoCloseable {
 
     /** Returns a pool whose threads end by themselves, so that a task that comes after the end still frees what it holds. */
     private static ThreadPoolExecutor pool(int core, int most, BlockingQueue<Runnable> queue) {
-        ThreadPoolExecutor pool =
-                new ThreadPoolExecutor(core, most, IDLE_THREAD_LIFE.toSeconds(), TimeUnit.SECONDS, queue, task -> {
-                    Thread thread = new Thread(task, "gateway-worker");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                core,
+                most,
+                IDLE_THREAD_LIFE.toSeconds(),
+                TimeUnit.SECONDS,
+                queue,
+                DaemonThreads.named("gateway-worker"));
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

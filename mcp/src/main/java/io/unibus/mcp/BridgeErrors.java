@@ -2,6 +2,8 @@ package io.unibus.mcp;
 
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.JsonRpc;
+import java.util.Optional;
 
 /** Builds the JSON-RPC errors that a bridge sends in place of the client or the server. */
 public final class BridgeErrors {
@@ -24,15 +26,14 @@ public final class BridgeErrors {
                 .with("code", numberOf(code))
                 .with("message", "unibus: " + message)
                 .with("data", Json.object().with("code", code));
-        JsonMap response = Json.object().with("jsonrpc", "2.0");
-        return (id.equals(Json.NULL) ? response : response.with("id", id)).with("error", error);
+        return JsonRpc.error(Optional.of(id).filter(known -> !known.equals(Json.NULL)), error);
     }
 
     private static int numberOf(String code) {
         return switch (code) {
-            case PARSE_ERROR -> -32700;
-            case INVALID_REQUEST -> -32600;
-            case ROOTS_REFUSED -> -32601; // the response of a client that does not support roots
+            case PARSE_ERROR -> JsonRpc.PARSE_ERROR;
+            case INVALID_REQUEST -> JsonRpc.INVALID_REQUEST;
+            case ROOTS_REFUSED -> JsonRpc.METHOD_NOT_FOUND; // the response of a client that does not support roots
             default -> BRIDGE_FAILURE;
         };
     }

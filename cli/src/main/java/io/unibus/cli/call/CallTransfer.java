@@ -4,6 +4,7 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.CallException;
 import io.unibus.client.call.OutgoingCall;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;

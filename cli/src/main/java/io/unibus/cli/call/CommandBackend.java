@@ -1,6 +1,7 @@
 package io.unibus.cli.call;
 
 import io.unibus.client.CallException;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.protocol.chain.MemberName;
 import java.io.IOException;
 import java.io.InputStream;

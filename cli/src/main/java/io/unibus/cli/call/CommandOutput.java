@@ -1,5 +1,6 @@
 package io.unibus.cli.call;
 
+import io.unibus.gateway.thread.DaemonThreads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

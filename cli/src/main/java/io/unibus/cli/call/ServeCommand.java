@@ -9,6 +9,7 @@ import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.gateway.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

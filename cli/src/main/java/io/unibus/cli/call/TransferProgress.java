@@ -1,6 +1,7 @@
 package io.unibus.cli.call;
 
 import io.unibus.cli.terminal.ExitWaits;
+import io.unibus.gateway.thread.DaemonThreads;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;

@@ -5,6 +5,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.From;
 import io.unibus.client.MessageHistory;
 import io.unibus.client.RoomMessage;
+import io.unibus.gateway.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -24,7 +25,7 @@ final class BacklogReader implements AutoCloseable {
     private final StartPosition start;
     private final MessagePrinter printer;
     private final CompletableFuture<MessagePrinter.End> end;
-    private final Thread thread = new Thread(this::read, "listen-backlog");
+    private final Thread thread = DaemonThreads.named("listen-backlog").newThread(this::read);
 
     /** @param end completed after the last message, or with the failure */
     BacklogReader(
@@ -39,8 +40,7 @@ final class BacklogReader implements AutoCloseable {
     }
 
     void start() {
-        thread.setDaemon(true); // it may be blocked in a write
-        thread.start();
+        thread.start(); // a daemon: it may be blocked in a write
     }
 
     private void read() {

@@ -11,6 +11,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
+import io.unibus.gateway.json.LineInput;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.MessageType;
@@ -144,14 +145,14 @@ public final class SendCommand extends PeerCommand {
     }
 
     private void sendLines(BusRoom room, ReceiptQueue receipts, StderrNotices notices) {
-        LineReader lines = new LineReader(input(), json ? MessageJson.MAX_LINE_BYTES : FrameMessage.MAX_BYTES);
+        LineInput lines = new LineInput(input(), json ? MessageJson.MAX_LINE_BYTES : FrameMessage.MAX_BYTES);
         long number = 0;
         long refused = 0;
         try {
-            for (Optional<LineReader.Line> line = next(lines); line.isPresent(); line = next(lines)) {
-                number = line.get().number();
+            for (Optional<LineInput.Line> line = next(lines); line.isPresent(); line = next(lines)) {
+                number++;
                 try {
-                    send(line.get(), room, receipts);
+                    send(number, line.get(), room, receipts);
                 } catch (MalformedException e) {
                     notices.tell("line " + number + " is not sent: " + e.getMessage());
                     refused++;
@@ -168,24 +169,24 @@ public final class SendCommand extends PeerCommand {
         }
     }
 
-    private void send(LineReader.Line line, BusRoom room, ReceiptQueue receipts) {
-        if (!(line instanceof LineReader.Whole whole)) {
+    private void send(long number, LineInput.Line line, BusRoom room, ReceiptQueue receipts) {
+        if (line.isTooLong()) {
             throw new MalformedException("message", "it is too long; " + TOO_LONG);
         }
         if (!json) {
-            receipts.add(line.number(), room.publish(typeOr(MessageType.TEXT), whole.bytes()));
+            receipts.add(number, room.publish(typeOr(MessageType.TEXT), line.bytes()));
             return;
         }
-        byte[] object = TextInput.withoutMark(whole.bytes());
+        byte[] object = TextInput.withoutMark(line.bytes());
         if (!new String(object, UTF_8).isBlank()) {
             FrameMessage message = MessageJson.read(object, Optional.ofNullable(type));
-            receipts.add(line.number(), room.publish(message.type(), message.bytes()));
+            receipts.add(number, room.publish(message.type(), message.bytes()));
         }
     }
 
-    private static Optional<LineReader.Line> next(LineReader lines) {
+    private static Optional<LineInput.Line> next(LineInput lines) {
         try {
-            return lines.next();
+            return lines.nextText();
         } catch (IOException e) {
             throw unreadable(e);
         }

@@ -1,5 +1,6 @@
 package io.unibus.cli.terminal;
 
+import io.unibus.gateway.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -22,14 +23,10 @@ public final class ExitWaits {
     /** Prints on a thread of its own, for a limited time: a stopped terminal blocks writes, and must not block the exit. */
     public static void print(Runnable lines) {
         CountDownLatch printed = new CountDownLatch(1);
-        Thread printer = new Thread(
-                () -> {
-                    lines.run();
-                    printed.countDown();
-                },
-                "message");
-        printer.setDaemon(true);
-        printer.start();
+        DaemonThreads.start("message", () -> {
+            lines.run();
+            printed.countDown();
+        });
         await(printed, MESSAGE_LIMIT);
     }
 }

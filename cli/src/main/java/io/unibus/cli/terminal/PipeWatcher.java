@@ -1,5 +1,6 @@
 package io.unibus.cli.terminal;
 
+import io.unibus.gateway.thread.DaemonThreads;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.SelectableChannel;
@@ -19,7 +20,7 @@ public final class PipeWatcher implements AutoCloseable {
     private static final String OUTPUT = "/proc/self/fd/1";
 
     private final Runnable onReaderEnd;
-    private final Thread thread = new Thread(this::watch, "pipe-watcher");
+    private final Thread thread = DaemonThreads.named("pipe-watcher").newThread(this::watch);
 
     /** @param onReaderEnd called at most once, on the watcher's thread */
     public PipeWatcher(Runnable onReaderEnd) {
@@ -28,8 +29,7 @@ public final class PipeWatcher implements AutoCloseable {
 
     public void start() {
         if (StandardOutput.isPipe()) {
-            thread.setDaemon(true); // opening a named pipe blocks while it has no reader
-            thread.start();
+            thread.start(); // a daemon: opening a named pipe blocks while it has no reader
         }
     }
 

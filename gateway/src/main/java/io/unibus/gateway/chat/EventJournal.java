@@ -1,5 +1,6 @@
 package io.unibus.gateway.chat;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.gateway.json.JsonMap;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -17,9 +18,17 @@ public final class EventJournal {
     static final int MOST_EVENTS = 500;
 
     private final InstantSource clock;
+
+    @GuardedBy("this")
     private final TreeMap<Long, JsonMap> recent = new TreeMap<>();
+
+    @GuardedBy("this")
     private final Map<String, JsonMap> lasting = new HashMap<>();
+
+    @GuardedBy("this")
     private final List<Consumer<JsonMap>> watchers = new ArrayList<>();
+
+    @GuardedBy("this")
     private long count;
 
     public EventJournal(InstantSource clock) {

@@ -8,17 +8,13 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.loopback.Exchange;
 import io.unibus.gateway.loopback.HttpProblem;
 import io.unibus.gateway.session.GatewaySession;
-import io.unibus.gateway.session.Outlet;
-import io.unibus.gateway.session.WriteProgress;
+import io.unibus.gateway.session.QueuedOutlet;
 import io.unibus.gateway.view.GatewayException;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.BlockingDeque;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingDeque;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The session of one tab. All that it says goes over one connection, as lines of JSON: first {@code feed}, its name;
@@ -26,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * last perhaps {@code displaced}. Thread-safe; the exchange that reads it closes it.
  */
 final class PageFeed implements AutoCloseable {
-    private static final int KEEP_ALIVE_SECONDS = 5;
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
     private static final int MOST_QUEUED = 1024;
     private static final JsonMap DISPLACED = Json.object().with("displaced", true);
 
@@ -52,13 +48,12 @@ final class PageFeed implements AutoCloseable {
     private record Line(JsonMap content, Runnable whenWritten) {}
 
     private final String name = UUID.randomUUID().toString();
-    private final BlockingDeque<Line> lines = new LinkedBlockingDeque<>();
-    private final AtomicBoolean wasCongested = new AtomicBoolean();
-    private final WriteProgress progress = new WriteProgress();
+    private final Inbox inbox = new Inbox();
     private final GatewaySession session;
+    private volatile boolean isDisplaced;
 
     PageFeed(Gateway gateway) {
-        this.session = gateway.open(new Inbox());
+        this.session = gateway.open(inbox);
     }
 
     String name() {
@@ -85,21 +80,17 @@ final class PageFeed implements AutoCloseable {
     }
 
     void tell(JsonMap event) {
-        add(Json.object().with("event", event));
+        queue(Json.object().with("event", event));
     }
 
     /** Ends the feed, and tells the page not to open another by itself. */
     void displace() {
-        lines.addFirst(new Line(DISPLACED, () -> {}));
+        isDisplaced = true;
+        queue(DISPLACED);
     }
 
-    private void add(JsonMap content) {
-        add(content, () -> {});
-    }
-
-    private void add(JsonMap content, Runnable whenWritten) {
-        progress.queued();
-        lines.add(new Line(content, whenWritten));
+    private void queue(JsonMap content) {
+        inbox.add(new Line(content, () -> {}), 1);
     }
 
     /** Writes lines until the client has gone, or the feed is displaced. An empty line shows that the gateway lives. */
@@ -109,64 +100,49 @@ final class PageFeed implements AutoCloseable {
         exchange.start(200);
         exchange.write((Json.object().with("feed", name) + "\n").getBytes(UTF_8));
         while (true) {
-            if (lines.isEmpty() && wasCongested.getAndSet(false)) {
-                session.resume();
+            Optional<Line> line = inbox.next(KEEP_ALIVE, session::resume);
+            if (isDisplaced) {
+                exchange.write((DISPLACED + "\n").getBytes(UTF_8));
+                return;
             }
-            Line line = lines.poll(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
-            exchange.write((line == null ? "\n" : line.content() + "\n").getBytes(UTF_8));
-            if (line != null) {
-                if (line.content().equals(DISPLACED)) {
-                    return;
-                }
-                progress.wrote();
-                line.whenWritten().run();
-            }
+            exchange.write(line.map(next -> next.content() + "\n").orElse("\n").getBytes(UTF_8));
+            line.ifPresent(written -> written.whenWritten().run());
         }
     }
 
     @Override
     public void close() {
         session.close();
-        progress.stop();
+        inbox.stop();
     }
 
-    private final class Inbox implements Outlet {
+    private final class Inbox extends QueuedOutlet<Line> {
+        Inbox() {
+            super(MOST_QUEUED, 0);
+        }
+
         private JsonMap about(Json id) {
             return Json.object().with("id", id);
         }
 
         @Override
         public void open(Json stream) {
-            add(about(stream).with("open", true));
+            queue(about(stream).with("open", true));
         }
 
         @Override
         public void item(Json stream, long seq, JsonMap value) {
-            add(about(stream).with("item", value), () -> session.ack(stream, seq));
+            add(new Line(about(stream).with("item", value), () -> session.ack(stream, seq)), 1);
         }
 
         @Override
         public void result(Json id, JsonMap result) {
-            add(about(id).with("result", result));
+            queue(about(id).with("result", result));
         }
 
         @Override
         public void error(Json id, GatewayException error) {
-            add(about(id).with("error", error.toJson()));
-        }
-
-        @Override
-        public CompletableFuture<Boolean> written() {
-            return progress.written();
-        }
-
-        @Override
-        public boolean isCongested() {
-            if (lines.size() < MOST_QUEUED) {
-                return false;
-            }
-            wasCongested.set(true);
-            return true;
+            queue(about(id).with("error", error.toJson()));
         }
     }
 }

@@ -4,19 +4,15 @@ import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.GatewaySession;
-import io.unibus.gateway.session.Outlet;
-import io.unibus.gateway.session.WriteProgress;
+import io.unibus.gateway.session.QueuedOutlet;
 import io.unibus.gateway.view.GatewayException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
@@ -45,19 +41,14 @@ final class Conversation implements AutoCloseable {
     record Failure(GatewayException error) implements Event {}
 
     private final String name = UUID.randomUUID().toString();
-    private final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
     private final Map<Json, CompletableFuture<JsonMap>> others = new ConcurrentHashMap<>();
     private final AtomicLong lastId = new AtomicLong();
-    private final AtomicBoolean wasCongested = new AtomicBoolean();
-    private final WriteProgress progress = new WriteProgress();
+    private final Inbox inbox = new Inbox();
     private final GatewaySession session;
     private volatile boolean hasSucceeded;
 
-    /** True while the exchange, which alone uses this, writes the event that it took last. */
-    private boolean isWriting;
-
     Conversation(Gateway gateway) {
-        this.session = gateway.open(new Inbox());
+        this.session = gateway.open(inbox);
     }
 
     String name() {
@@ -90,20 +81,7 @@ final class Conversation implements AutoCloseable {
 
     /** Returns the next event; empty if none comes in time. */
     Optional<Event> next(Duration wait) throws InterruptedException {
-        if (isWriting) {
-            progress.wrote();
-        }
-        if (events.isEmpty() && wasCongested.getAndSet(false)) {
-            session.resume();
-        }
-        Optional<Event> event = Optional.ofNullable(events.poll(wait.toMillis(), TimeUnit.MILLISECONDS));
-        isWriting = event.isPresent();
-        return event;
-    }
-
-    private void add(Event event) {
-        progress.queued();
-        events.add(event);
+        return inbox.next(wait, session::resume);
     }
 
     void ack(Value taken) {
@@ -112,7 +90,7 @@ final class Conversation implements AutoCloseable {
 
     /** Ends the wait for events, without blocking. */
     void giveUp() {
-        add(new Failure(new GatewayException("cancelled", "the client has gone")));
+        inbox.add(new Failure(new GatewayException("cancelled", "the client has gone")), 1);
     }
 
     @Override
@@ -125,11 +103,15 @@ final class Conversation implements AutoCloseable {
                     .join();
         }
         session.close();
-        progress.stop();
+        inbox.stop();
     }
 
-    private final class Inbox implements Outlet {
+    private final class Inbox extends QueuedOutlet<Event> {
         private volatile Optional<String> start = Optional.empty();
+
+        Inbox() {
+            super(MOST_QUEUED, 0);
+        }
 
         @Override
         public void beginsAfter(Supplier<String> cursor) {
@@ -138,22 +120,22 @@ final class Conversation implements AutoCloseable {
 
         @Override
         public void open(Json stream) {
-            add(new Notice("open", start, about(stream)));
+            add(new Notice("open", start, about(stream)), 1);
         }
 
         @Override
         public void item(Json stream, long seq, JsonMap value) {
-            add(new Value(stream, seq, value));
+            add(new Value(stream, seq, value), 1);
         }
 
         @Override
         public void end(Json stream) {
-            add(new Notice("end", Optional.empty(), about(stream)));
+            add(new Notice("end", Optional.empty(), about(stream)), 1);
         }
 
         @Override
         public void cancelled(Json stream, GatewayException error) {
-            add(new Notice("cancelled", Optional.empty(), about(stream).with("error", Problems.document(error))));
+            add(new Notice("cancelled", Optional.empty(), about(stream).with("error", Problems.document(error))), 1);
         }
 
         private JsonMap about(Json stream) {
@@ -164,7 +146,7 @@ final class Conversation implements AutoCloseable {
         public void result(Json id, JsonMap result) {
             if (id.equals(MAIN)) {
                 hasSucceeded = true;
-                add(new Result(result));
+                add(new Result(result), 1);
             } else {
                 Optional.ofNullable(others.remove(id)).ifPresent(answer -> answer.complete(result));
             }
@@ -173,24 +155,10 @@ final class Conversation implements AutoCloseable {
         @Override
         public void error(Json id, GatewayException error) {
             if (id.equals(MAIN)) {
-                add(new Failure(error));
+                add(new Failure(error), 1);
             } else {
                 Optional.ofNullable(others.remove(id)).ifPresent(answer -> answer.completeExceptionally(error));
             }
-        }
-
-        @Override
-        public CompletableFuture<Boolean> written() {
-            return progress.written();
-        }
-
-        @Override
-        public boolean isCongested() {
-            if (events.size() < MOST_QUEUED) {
-                return false;
-            }
-            wasCongested.set(true);
-            return true;
         }
     }
 }

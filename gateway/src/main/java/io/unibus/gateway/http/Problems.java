@@ -1,7 +1,7 @@
 package io.unibus.gateway.http;
 
-import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.loopback.HttpProblem;
 import io.unibus.gateway.view.GatewayException;
 
 /** The one place at which the gateway's errors become statuses and problem documents (RFC 9457). */
@@ -9,11 +9,8 @@ final class Problems {
     private Problems() {}
 
     static JsonMap document(GatewayException error) {
-        return Json.object()
-                .with("type", "urn:unibus:problem:" + error.code())
-                .with("status", status(error))
-                .with("code", error.code())
-                .with("detail", error.getMessage())
+        return new HttpProblem(status(error), error.code(), error.getMessage())
+                .toJson()
                 .withOptional("ran", error.ran());
     }
 

@@ -43,7 +43,7 @@ final class RequestParams {
         return switch (route.body()) {
             case NONE -> {
                 if (body.length > 0) {
-                    throw invalid("this route takes no body: give params in the query");
+                    throw GatewayException.invalidParams("this route takes no body: give params in the query");
                 }
                 yield params;
             }
@@ -63,7 +63,8 @@ final class RequestParams {
             String[] parts = pair.split("=", 2);
             String name = decode(parts[0]);
             if (!route.query().contains(name)) {
-                throw invalid("the query has an unknown name; this route takes " + route.query());
+                throw GatewayException.invalidParams(
+                        "the query has an unknown name; this route takes " + route.query());
             }
             params = add(params, name, parts.length == 1 ? "" : decode(parts[1]));
         }
@@ -80,7 +81,7 @@ final class RequestParams {
             case "header" -> {
                 String[] header = value.split(":", 2);
                 if (header.length < 2) {
-                    throw invalid("give a header of the call as header=NAME:VALUE");
+                    throw GatewayException.invalidParams("give a header of the call as header=NAME:VALUE");
                 }
                 yield params.with(
                         "headers",
@@ -88,7 +89,7 @@ final class RequestParams {
             }
             default -> {
                 if (params.get(name).isPresent()) {
-                    throw invalid("the query has " + name + " twice");
+                    throw GatewayException.invalidParams("the query has " + name + " twice");
                 }
                 yield params.with(name, typed(name, value));
             }
@@ -110,7 +111,7 @@ final class RequestParams {
         if (Json.parse(body) instanceof JsonMap fields) {
             return fields;
         }
-        throw invalid("the body must be a JSON object");
+        throw GatewayException.invalidParams("the body must be a JSON object");
     }
 
     private static JsonMap content(Optional<String> header, byte[] body) {
@@ -130,11 +131,7 @@ final class RequestParams {
         try {
             return URLDecoder.decode(text, UTF_8);
         } catch (IllegalArgumentException e) {
-            throw invalid("the URL has a % without two hexadecimal digits: write it as %25");
+            throw GatewayException.invalidParams("the URL has a % without two hexadecimal digits: write it as %25");
         }
-    }
-
-    static GatewayException invalid(String message) {
-        return new GatewayException("invalid-params", message);
     }
 }

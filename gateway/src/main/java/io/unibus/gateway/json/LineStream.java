@@ -3,6 +3,7 @@ package io.unibus.gateway.json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Arrays;
 
 /**
  * The bytes of one line after the other, without holding a whole line: it ends before each line feed, until {@link #nextLine}. One
@@ -23,13 +24,20 @@ public final class LineStream extends InputStream {
 
     /** Moves to the next line that is not empty, and returns false if the source ends first. */
     public boolean nextLine() throws IOException {
-        while (isInLine && fill()) {
-            isInLine = buffer[position++] != '\n';
-        }
+        boolean unused = nextLineOrEmpty();
         while (fill() && (buffer[position] == '\n' || buffer[position] == '\r')) {
             position++;
         }
         isInLine = position < limit;
+        return isInLine;
+    }
+
+    /** Moves to the next line, and returns false if the source ends first. */
+    boolean nextLineOrEmpty() throws IOException {
+        while (isInLine && fill()) {
+            isInLine = buffer[position++] != '\n';
+        }
+        isInLine = fill();
         return isInLine;
     }
 
@@ -52,9 +60,28 @@ public final class LineStream extends InputStream {
         if (!isInLine || !fill() || buffer[position] == '\n') {
             return -1;
         }
+        int count = buffered(length);
+        System.arraycopy(buffer, position, bytes, offset, count);
+        position += count;
+        return count;
+    }
+
+    /** Returns the rest of the line, up to a length. A short line is copied once, without a further buffer. */
+    @Override
+    public byte[] readNBytes(int length) throws IOException {
+        int count = isInLine ? buffered(length) : 0;
+        if (position + count >= limit) {
+            return super.readNBytes(length);
+        }
+        position += count;
+        return Arrays.copyOfRange(buffer, position - count, position);
+    }
+
+    /** Returns how many bytes of the line the buffer has, up to a number. */
+    private int buffered(int most) {
         int count = 0;
-        while (count < length && position < limit && buffer[position] != '\n') {
-            bytes[offset + count++] = buffer[position++];
+        while (count < most && position + count < limit && buffer[position + count] != '\n') {
+            count++;
         }
         return count;
     }

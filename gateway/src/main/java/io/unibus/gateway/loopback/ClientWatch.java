@@ -1,5 +1,6 @@
 package io.unibus.gateway.loopback;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.undertow.server.AbstractServerConnection;
 import io.undertow.server.HttpServerExchange;
 import java.io.IOException;
@@ -19,8 +20,14 @@ final class ClientWatch {
 
     private final HttpServerExchange request;
     private final CompletableFuture<@Nullable Void> gone = new CompletableFuture<>();
+
+    @GuardedBy("this")
     private XnioExecutor.@Nullable Key next;
+
+    @GuardedBy("this")
     private boolean stopped;
+
+    @GuardedBy("this")
     private boolean tookBytes;
 
     ClientWatch(HttpServerExchange request) {

@@ -1,17 +1,14 @@
 package io.unibus.gateway.loopback;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import java.nio.charset.StandardCharsets;
 
 /** Ends an exchange with an error answer in the form of RFC 9457, with a stable {@code code} as a node has it. */
 public final class HttpProblem extends RuntimeException {
     public static final String CONTENT_TYPE = "application/problem+json";
 
     private static final long serialVersionUID = 1;
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final int status;
     private final String code;
@@ -31,19 +28,15 @@ public final class HttpProblem extends RuntimeException {
         return code;
     }
 
+    public JsonMap toJson() {
+        return Json.object()
+                .with("type", "urn:unibus:problem:" + code)
+                .with("status", status)
+                .with("code", code)
+                .with("detail", String.valueOf(getMessage()));
+    }
+
     byte[] document() {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
-            json.writeStartObject();
-            json.writeStringField("type", "urn:unibus:problem:" + code);
-            json.writeNumberField("status", status);
-            json.writeStringField("code", code);
-            json.writeStringField("detail", getMessage());
-            json.writeEndObject();
-            json.writeRaw('\n');
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes.toByteArray();
+        return (toJson() + "\n").getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -6,6 +6,7 @@ import io.undertow.server.HttpServerExchange;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import io.undertow.util.Headers;
 import io.undertow.util.SameThreadExecutor;
+import io.unibus.gateway.thread.DaemonThreads;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
@@ -84,7 +85,12 @@ public final class LoopbackServer implements AutoCloseable {
         this.handler = handler;
         this.io = io;
         this.threads = new ThreadPoolExecutor(
-                0, limits.exchanges(), 1, TimeUnit.MINUTES, new SynchronousQueue<>(), LoopbackServer::newThread);
+                0,
+                limits.exchanges(),
+                1,
+                TimeUnit.MINUTES,
+                new SynchronousQueue<>(),
+                DaemonThreads.named("loopback-exchange"));
         HttpOpenListener http =
                 new HttpOpenListener(new DefaultByteBufferPool(false, BUFFER_BYTES, -1, 0), httpOptions(limits));
         http.setRootHandler(request -> request.dispatch(SameThreadExecutor.INSTANCE, () -> dispatch(request)));
@@ -115,12 +121,6 @@ public final class LoopbackServer implements AutoCloseable {
             io.shutdownNow();
             throw e;
         }
-    }
-
-    private static Thread newThread(Runnable work) {
-        Thread thread = new Thread(work, "loopback-exchange");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static OptionMap httpOptions(Limits limits) {

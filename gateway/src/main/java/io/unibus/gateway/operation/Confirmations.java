@@ -1,5 +1,6 @@
 package io.unibus.gateway.operation;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.function.LongConsumer;
 
@@ -9,18 +10,21 @@ import java.util.function.LongConsumer;
  */
 final class Confirmations {
     /** For each item that is not acknowledged, the number of messages before it. */
+    @GuardedBy("this")
     private final ArrayDeque<Long> open = new ArrayDeque<>(0);
 
+    @GuardedBy("this")
     private long messages;
+
+    @GuardedBy("this")
     private long acknowledged;
-    private LongConsumer confirm = count -> {};
+
+    private volatile LongConsumer confirm = count -> {};
 
     /** Sets what gets the number of messages that are done, which may come again or out of order. */
     void connect(LongConsumer confirm) {
-        synchronized (this) {
-            this.confirm = confirm;
-        }
-        confirmDone();
+        this.confirm = confirm;
+        confirm.accept(done());
     }
 
     /** Counts a message that becomes the next item. */
@@ -33,7 +37,7 @@ final class Confirmations {
         synchronized (this) {
             messages++;
         }
-        confirmDone();
+        confirm.accept(done());
     }
 
     /** Notes that the program has taken this many items in all. */
@@ -43,16 +47,10 @@ final class Confirmations {
                 open.remove();
             }
         }
-        confirmDone();
+        confirm.accept(done());
     }
 
-    private void confirmDone() {
-        LongConsumer target;
-        long done;
-        synchronized (this) {
-            target = confirm;
-            done = open.isEmpty() ? messages : open.element();
-        }
-        target.accept(done);
+    private synchronized long done() {
+        return open.isEmpty() ? messages : open.element();
     }
 }

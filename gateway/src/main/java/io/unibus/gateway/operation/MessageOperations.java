@@ -56,7 +56,8 @@ final class MessageOperations {
     /** Tells where a reader resumes if it loses the stream before the first message. A saved position does that by itself. */
     private static void tellStart(OpenRequest request, JsonMap params, LongSupplier position) {
         if (params.text("saved").isEmpty()) {
-            request.items()
+            request.session()
+                    .outlet()
                     .beginsAfter(() -> params.text("after").orElseGet(() -> Long.toString(position.getAsLong())));
         }
     }

@@ -1,5 +1,6 @@
 package io.unibus.gateway.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.Content;
@@ -19,8 +20,14 @@ public final class GatewayLimits {
 
     private final AtomicLong backlogBytes = new AtomicLong();
     private final PartBudget parts = new PartBudget();
+
+    @GuardedBy("this")
     private int requests;
+
+    @GuardedBy("this")
     private long requestBytes;
+
+    @GuardedBy("this")
     private int streams;
 
     GatewayLimits() {}

@@ -1,5 +1,6 @@
 package io.unibus.gateway.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -28,6 +29,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
     private volatile boolean isClosed;
 
     /** The number of requests whose code waits or runs, and that the end of the gateway waits for. */
+    @GuardedBy("this")
     private int tasks;
 
     /** The key of tasks that run one after another. */

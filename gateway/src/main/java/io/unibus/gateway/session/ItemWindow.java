@@ -1,5 +1,6 @@
 package io.unibus.gateway.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
@@ -7,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 
 /**
  * Sends the items of one stream, at most a window ahead of the program's acknowledgements. A source that can wait uses {@link
@@ -26,20 +26,42 @@ public final class ItemWindow {
     private final Outlet outlet;
     private final GatewayLimits limits;
     private final Consumer<GatewayException> abort;
+
+    @GuardedBy("this")
     private final ArrayDeque<Item> backlog = new ArrayDeque<>(0);
 
     /** The sizes of the items that were sent and are not acknowledged. */
+    @GuardedBy("this")
     private final ArrayDeque<Integer> inFlight = new ArrayDeque<>(0);
 
+    @GuardedBy("this")
     private long backlogBytes;
+
+    @GuardedBy("this")
     private long inFlightBytes;
+
+    @GuardedBy("this")
     private long sent;
+
+    @GuardedBy("this")
     private boolean needsAcks = true;
+
+    @GuardedBy("this")
     private boolean isOpen;
+
+    @GuardedBy("this")
     private boolean isClosed;
+
+    @GuardedBy("this")
     private boolean isPaused;
+
+    @GuardedBy("this")
     private Optional<GatewayException> failure = Optional.empty();
+
+    @GuardedBy("this")
     private LongConsumer onAck = seq -> {};
+
+    @GuardedBy("this")
     private Runnable onResume = () -> {};
 
     /** @param abort ends the request */
@@ -69,11 +91,6 @@ public final class ItemWindow {
             }
         }
         openSilently();
-    }
-
-    /** Tells the outlet where the stream begins in a history. */
-    public void beginsAfter(Supplier<String> cursor) {
-        outlet.beginsAfter(cursor);
     }
 
     /** Opens a stream whose items are limited otherwise. */
@@ -165,20 +182,23 @@ public final class ItemWindow {
     /** Sends what may be sent, and wakes the source. */
     void pump() {
         Optional<GatewayException> due;
-        Optional<Runnable> resume;
+        Runnable resume = () -> {};
         synchronized (this) {
             while (!backlog.isEmpty() && hasRoom()) {
                 countBacklog(-backlog.element().weight());
                 send(backlog.remove());
             }
             notifyAll();
-            due = failure.filter(error -> backlog.isEmpty() || !isOpen);
-            resume = Optional.of(onResume).filter(action -> isPaused && backlog.isEmpty() && !isClosed);
-            isPaused &= resume.isEmpty();
+            due = backlog.isEmpty() || !isOpen ? failure : Optional.empty();
+            if (isPaused && backlog.isEmpty() && !isClosed) {
+                isPaused = false;
+                resume = onResume;
+            }
         }
-        due.ifPresentOrElse(abort, () -> resume.ifPresent(Runnable::run));
+        due.ifPresentOrElse(abort, resume);
     }
 
+    @GuardedBy("this")
     private boolean hasRoom() {
         return isOpen
                 && inFlight.size() < GatewayLimits.WINDOW_ITEMS
@@ -186,6 +206,7 @@ public final class ItemWindow {
                 && !outlet.isCongested();
     }
 
+    @GuardedBy("this")
     private void send(Item item) {
         if (needsAcks) {
             inFlight.add(item.bytes());
@@ -194,6 +215,7 @@ public final class ItemWindow {
         outlet.item(stream, ++sent, item.value());
     }
 
+    @GuardedBy("this")
     private void countBacklog(long bytes) {
         backlogBytes += bytes;
         limits.addBacklog(bytes);

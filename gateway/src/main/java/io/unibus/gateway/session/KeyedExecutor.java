@@ -1,5 +1,6 @@
 package io.unibus.gateway.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Runs tasks with the same key one after another, and others side by side. Thread-safe. Tasks must not throw. */
 public final class KeyedExecutor {
     private final Executor threads;
+
+    @GuardedBy("this")
     private final Map<Object, ArrayDeque<Runnable>> waiting = new HashMap<>();
 
     KeyedExecutor(Executor threads) {

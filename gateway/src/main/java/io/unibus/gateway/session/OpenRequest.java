@@ -1,5 +1,6 @@
 package io.unibus.gateway.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.BusRoom;
 import io.unibus.client.UnibusClient;
 import io.unibus.gateway.json.Json;
@@ -53,8 +54,13 @@ public final class OpenRequest {
     private final Runnable release;
     private final ItemWindow items;
     private final CompletableFuture<PartSink> sink = new CompletableFuture<>();
+
+    @GuardedBy("this")
     private final List<Runnable> cleanups = new ArrayList<>();
+
+    @GuardedBy("this")
     private final List<Runnable> cancels = new ArrayList<>();
+
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private volatile boolean hasCodeReturned;
     private volatile boolean isEnded;

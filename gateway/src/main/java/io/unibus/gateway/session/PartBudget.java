@@ -1,5 +1,7 @@
 package io.unibus.gateway.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+
 /**
  * Limits the parts and replies that are held whole, from their first byte until they are written to the program. It refuses
  * instead of waiting, since half-read parts would wait for each other. Thread-safe.
@@ -14,11 +16,15 @@ public final class PartBudget {
     /** On its way into JSON a part takes about eight times its length. The longest fits with the launcher's heap. */
     private final long mostBytes = Runtime.getRuntime().maxMemory() / 12;
 
+    @GuardedBy("this")
     private long heldBytes;
 
     /** The share of one part or reply. */
     public final class Share {
+        @GuardedBy("PartBudget.this")
         private int bytes;
+
+        @GuardedBy("PartBudget.this")
         private boolean isReleased;
 
         /** Takes space for this length in all, or gives up all its space and returns false. */

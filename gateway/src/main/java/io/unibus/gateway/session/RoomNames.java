@@ -1,5 +1,6 @@
 package io.unibus.gateway.session;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.BusRoom;
 import io.unibus.client.UnibusClient;
 import io.unibus.gateway.view.GatewayException;
@@ -10,6 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Remembers the rooms that programs have named, since finding one takes a request. Thread-safe. */
 public final class RoomNames implements ClientEvents.Watcher {
     private final Map<String, BusRoom> rooms = new ConcurrentHashMap<>();
+
+    @GuardedBy("this")
     private long endings;
 
     /** Returns a room, and joins it if necessary. */

@@ -2,19 +2,18 @@ package io.unibus.gateway.stdio;
 
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
-import io.unibus.gateway.session.Outlet;
-import io.unibus.gateway.session.WriteProgress;
+import io.unibus.gateway.json.JsonRpc;
+import io.unibus.gateway.session.QueuedOutlet;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayDeque;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** Turns what a session says into lines, and writes them on a thread of its own: those that wait, together. Thread-safe. */
-final class LineOutlet implements Outlet {
+final class LineOutlet extends QueuedOutlet<byte[]> {
     private static final int BUFFER_BYTES = 64 * 1024;
 
     /** The size of waiting lines from which items and new work wait. */
@@ -23,16 +22,12 @@ final class LineOutlet implements Outlet {
     /** The number of waiting lines from which no request is read. Only a program that writes and never reads gets there. */
     private static final int MOST_LINES = 100_000;
 
-    private static final JsonMap ENVELOPE = Json.object().with("jsonrpc", "2.0");
+    private static final Duration IDLE_WAIT = Duration.ofMinutes(1);
 
     private final OutputStream output;
-    private final ArrayDeque<byte[]> lines = new ArrayDeque<>();
-    private final WriteProgress progress = new WriteProgress();
-    private volatile long waitingBytes;
-    private boolean isFinished;
-    private boolean hasStopped;
 
     LineOutlet(OutputStream output) {
+        super(CONGESTED_BYTES, CONGESTED_BYTES);
         this.output = new BufferedOutputStream(output, BUFFER_BYTES);
     }
 
@@ -57,12 +52,12 @@ final class LineOutlet implements Outlet {
     }
 
     private void tell(String method, JsonMap params) {
-        add(ENVELOPE.with("method", method).with("params", params).toBytes());
+        add(JsonRpc.notification(method).with("params", params).toBytes());
     }
 
     @Override
     public void result(Json id, JsonMap result) {
-        byte[] line = ENVELOPE.with("id", id).with("result", result).toBytes();
+        byte[] line = JsonRpc.result(id, result).toBytes();
         if (line.length > Content.LINE_BYTES) {
             error(
                     id,
@@ -75,33 +70,16 @@ final class LineOutlet implements Outlet {
 
     @Override
     public void error(Json id, GatewayException error) {
-        add(ENVELOPE.with("id", id).with("error", error.toJson()).toBytes());
+        add(JsonRpc.error(Optional.of(id), error.toJson()).toBytes());
     }
 
-    @Override
-    public CompletableFuture<Boolean> written() {
-        return progress.written();
-    }
-
-    @Override
-    public boolean isCongested() {
-        return waitingBytes > CONGESTED_BYTES;
-    }
-
-    private synchronized void add(byte[] line) {
-        if (!hasStopped) {
-            progress.queued();
-            lines.add(line);
-            waitingBytes = waitingBytes + line.length;
-            notifyAll();
-        }
+    private void add(byte[] line) {
+        add(line, line.length);
     }
 
     /** Waits while so many lines wait that further requests would fill the memory with their refusals. */
-    synchronized void awaitFewLines() throws InterruptedException {
-        while (lines.size() > MOST_LINES) {
-            wait();
-        }
+    void awaitFewLines() throws InterruptedException {
+        awaitAtMost(MOST_LINES);
     }
 
     /**
@@ -111,53 +89,25 @@ final class LineOutlet implements Outlet {
      */
     void write(Runnable onSpace) throws IOException, InterruptedException {
         try {
-            for (Optional<byte[]> line = take(); line.isPresent(); line = take()) {
-                output.write(line.get());
-                progress.wrote();
-                output.write('\n');
-                if (endsCongestion(line.get())) {
-                    onSpace.run();
+            boolean isFinished = false;
+            while (!isFinished) {
+                for (var line = next(IDLE_WAIT, onSpace); line.isPresent(); line = next(Duration.ZERO, onSpace)) {
+                    if (line.get().length == 0) {
+                        isFinished = true;
+                    } else {
+                        output.write(line.get());
+                        output.write('\n');
+                    }
                 }
-                if (isEmpty()) {
-                    output.flush();
-                }
+                output.flush();
             }
         } finally {
             stop();
         }
     }
 
-    private synchronized Optional<byte[]> take() throws InterruptedException {
-        while (lines.isEmpty() && !isFinished) {
-            wait();
-        }
-        if (lines.size() > MOST_LINES) {
-            notifyAll();
-        }
-        return Optional.ofNullable(lines.poll());
-    }
-
-    private synchronized boolean endsCongestion(byte[] written) {
-        boolean wasCongested = isCongested();
-        waitingBytes = waitingBytes - written.length;
-        return wasCongested && !isCongested();
-    }
-
-    private synchronized boolean isEmpty() {
-        return lines.isEmpty();
-    }
-
-    private synchronized void stop() {
-        hasStopped = true;
-        progress.stop();
-        lines.clear();
-        waitingBytes = 0;
-        notifyAll();
-    }
-
     /** Lets {@link #write} return once nothing waits. */
-    synchronized void finish() {
-        isFinished = true;
-        notifyAll();
+    void finish() {
+        add(new byte[0]);
     }
 }

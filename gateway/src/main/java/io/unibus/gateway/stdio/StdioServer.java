@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.JsonRpc;
 import io.unibus.gateway.json.LineInput;
 import io.unibus.gateway.json.MalformedJsonException;
 import io.unibus.gateway.session.GatewaySession;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import java.io.IOException;
@@ -49,8 +51,8 @@ public final class StdioServer implements AutoCloseable {
 
     /** Serves until the input ends or the output fails, and closes this server. */
     public void run() {
-        start("gateway-reader", this::read);
-        start("gateway-writer", this::write);
+        DaemonThreads.start("gateway-reader", this::read);
+        DaemonThreads.start("gateway-writer", this::write);
         try {
             pipeEnded.await();
         } catch (InterruptedException e) {
@@ -58,13 +60,6 @@ public final class StdioServer implements AutoCloseable {
         } finally {
             close();
         }
-    }
-
-    /** Starts a daemon, since nothing but the other process can end a read or write of a pipe. */
-    private static void start(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     private void read() {
@@ -124,25 +119,18 @@ public final class StdioServer implements AutoCloseable {
         Optional<Json> id = message.get("id").filter(given -> !given.equals(Json.NULL));
         Json params =
                 message.get("params").filter(given -> !given.equals(Json.NULL)).orElse(Json.object());
+        Optional<String> method = JsonRpc.methodOf(message);
         if (!id.map(StdioServer::isValidId).orElse(true)) {
-            outlet.error(
-                    Json.NULL,
-                    new GatewayException(
-                            "invalid-request",
-                            "an id is an integer, or a string of at most " + MOST_ID_CHARACTERS
-                                    + " characters that does not begin with @"));
-        } else if (!(message.get("method").orElse(Json.NULL) instanceof Json.Text method)
-                || !message.get("jsonrpc").equals(Optional.of(Json.of("2.0")))
-                || !(params instanceof JsonMap named)) {
-            outlet.error(
-                    id.orElse(Json.NULL),
-                    new GatewayException(
-                            "invalid-request",
-                            "a request has \"jsonrpc\":\"2.0\", a method, and its params in an object"));
+            String rule = "an id is an integer, or a string of at most " + MOST_ID_CHARACTERS
+                    + " characters that does not begin with @";
+            outlet.error(Json.NULL, new GatewayException("invalid-request", rule));
+        } else if (method.isEmpty() || !(params instanceof JsonMap named)) {
+            String rule = "a request has \"jsonrpc\":\"2.0\", a method, and its params in an object";
+            outlet.error(id.orElse(Json.NULL), new GatewayException("invalid-request", rule));
         } else if (id.isPresent()) {
-            session.request(id.get(), method.value(), named, bytes);
+            session.request(id.get(), method.get(), named, bytes);
         } else {
-            session.notify(method.value(), named, bytes);
+            session.notify(method.get(), named, bytes);
         }
     }
 

@@ -21,6 +21,7 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.JsonRpc;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -37,11 +38,11 @@ public final class GatewayException extends RuntimeException {
     private static final int APPLICATION_ERROR = -32000;
 
     private static final Map<String, Integer> NUMBERS = Map.of(
-            "parse-error", -32700,
-            "invalid-request", -32600,
-            "line-too-long", -32600,
-            "unknown-method", -32601,
-            "invalid-params", -32602,
+            "parse-error", JsonRpc.PARSE_ERROR,
+            "invalid-request", JsonRpc.INVALID_REQUEST,
+            "line-too-long", JsonRpc.INVALID_REQUEST,
+            "unknown-method", JsonRpc.METHOD_NOT_FOUND,
+            "invalid-params", JsonRpc.INVALID_PARAMS,
             "internal", -32603,
             "cancelled", -32800);
 

@@ -6,6 +6,7 @@ import io.unibus.client.ClientListener;
 import io.unibus.client.MessageLoss;
 import io.unibus.client.RoomRef;
 import io.unibus.client.UnibusClient;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import java.util.List;

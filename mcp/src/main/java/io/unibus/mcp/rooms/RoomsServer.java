@@ -4,6 +4,7 @@ import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.JsonRpc;
 import io.unibus.gateway.json.LineInput;
 import io.unibus.gateway.json.MalformedJsonException;
 import java.io.IOException;
@@ -90,14 +91,13 @@ public final class RoomsServer implements AutoCloseable {
                 handleMessage(value, response -> response.ifPresent(output::write));
             }
         } catch (RpcException e) {
-            output.write(RpcOutput.error(Optional.empty(), e));
+            output.write(JsonRpc.error(Optional.empty(), e.toJson()));
         }
     }
 
     private void handleBatch(List<Json> messages) {
         if (messages.isEmpty() || messages.size() > RpcBatch.MAX_MESSAGES) {
-            throw new RpcException(
-                    RpcException.INVALID_REQUEST, "a batch has 1 to " + RpcBatch.MAX_MESSAGES + " messages");
+            throw new RpcException(JsonRpc.INVALID_REQUEST, "a batch has 1 to " + RpcBatch.MAX_MESSAGES + " messages");
         }
         RpcBatch batch = new RpcBatch(output, messages.size());
         messages.forEach(message -> handleMessage(message, batch::settle));
@@ -109,27 +109,27 @@ public final class RoomsServer implements AutoCloseable {
         try {
             if (!(value instanceof JsonMap message)) {
                 throw new RpcException(
-                        RpcException.INVALID_REQUEST,
+                        JsonRpc.INVALID_REQUEST,
                         "a message is a JSON object; only the revision " + BATCH_REVISION + " has batches");
             }
             id = message.get("id").filter(RoomsServer::isIdentifier);
             dispatch(message, id, reply);
         } catch (RpcException e) {
-            reply.accept(Optional.of(RpcOutput.error(id, e)));
+            reply.accept(Optional.of(JsonRpc.error(id, e.toJson())));
         } catch (MalformedJsonException e) {
-            RpcException error = new RpcException(RpcException.INVALID_PARAMS, e.getMessage());
-            reply.accept(id.map(request -> RpcOutput.error(Optional.of(request), error)));
+            RpcException error = new RpcException(JsonRpc.INVALID_PARAMS, e.getMessage());
+            reply.accept(id.map(request -> JsonRpc.error(Optional.of(request), error.toJson())));
         }
     }
 
     private static Json parse(LineInput.Line line) {
         if (line.isTooLong()) {
-            throw new RpcException(RpcException.INVALID_REQUEST, "a line has at most " + MAX_LINE_BYTES + " bytes");
+            throw new RpcException(JsonRpc.INVALID_REQUEST, "a line has at most " + MAX_LINE_BYTES + " bytes");
         }
         try {
             return Json.parse(line.bytes());
         } catch (MalformedJsonException e) {
-            throw new RpcException(RpcException.PARSE_ERROR, e.getMessage());
+            throw new RpcException(JsonRpc.PARSE_ERROR, e.getMessage());
         }
     }
 
@@ -142,19 +142,18 @@ public final class RoomsServer implements AutoCloseable {
             reply.accept(Optional.empty()); // a response, although this server asks nothing
             return;
         }
-        if (!message.get("jsonrpc").equals(Optional.of(Json.of("2.0")))
-                || !message.get("id").equals(id)
-                || !(message.get("method").orElse(Json.NULL) instanceof Json.Text method)) {
+        Optional<String> method = JsonRpc.methodOf(message);
+        if (method.isEmpty() || !message.get("id").equals(id)) {
             throw new RpcException(
-                    RpcException.INVALID_REQUEST,
+                    JsonRpc.INVALID_REQUEST,
                     "a request has \"jsonrpc\": \"2.0\", a method, and a string or a number as its id");
         }
         JsonMap params = message.object("params").orElse(Json.object());
         if (id.isPresent()) {
-            answer(id.get(), method.value(), params, reply);
+            answer(id.get(), method.get(), params, reply);
             return;
         }
-        if (method.value().equals("notifications/cancelled")) {
+        if (method.get().equals("notifications/cancelled")) {
             params.get("requestId").ifPresent(calls::cancel);
         }
         reply.accept(Optional.empty());
@@ -164,7 +163,7 @@ public final class RoomsServer implements AutoCloseable {
         JsonMap meta = params.object("_meta").orElse(Json.object());
         boolean isStateless = isStateless(meta);
         Consumer<Optional<JsonMap>> answer = outcome ->
-                reply.accept(outcome.map(result -> RpcOutput.result(id, isStateless ? stamped(result) : result)));
+                reply.accept(outcome.map(result -> JsonRpc.result(id, isStateless ? stamped(result) : result)));
         if (method.equals("tools/call")) {
             calls.begin(id, meta.get("progressToken").filter(RoomsServer::isIdentifier), work(params), answer);
         } else {
@@ -185,7 +184,7 @@ public final class RoomsServer implements AutoCloseable {
                     Json.object().with("supported", statelessRevisions()).with("requested", revision.get()));
         }
         if (meta.object(META_PREFIX + "clientCapabilities").isEmpty()) {
-            throw new RpcException(RpcException.INVALID_PARAMS, "_meta needs " + META_PREFIX + "clientCapabilities");
+            throw new RpcException(JsonRpc.INVALID_PARAMS, "_meta needs " + META_PREFIX + "clientCapabilities");
         }
         return true;
     }
@@ -234,7 +233,7 @@ public final class RoomsServer implements AutoCloseable {
     }
 
     private static RpcException unknownMethod() {
-        return new RpcException(RpcException.METHOD_NOT_FOUND, "Method not found");
+        return new RpcException(JsonRpc.METHOD_NOT_FOUND, "Method not found");
     }
 
     private RunningCalls.Work work(JsonMap params) {
@@ -242,7 +241,7 @@ public final class RoomsServer implements AutoCloseable {
         JsonMap arguments = params.object("arguments").orElse(Json.object());
         if (!tools.names().contains(name)) {
             throw new RpcException(
-                    RpcException.INVALID_PARAMS, "there is no such tool, only " + String.join(", ", tools.names()));
+                    JsonRpc.INVALID_PARAMS, "there is no such tool, only " + String.join(", ", tools.names()));
         }
         return clock -> tools.run(name, arguments, clock);
     }

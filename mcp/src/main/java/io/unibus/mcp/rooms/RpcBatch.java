@@ -1,5 +1,6 @@
 package io.unibus.mcp.rooms;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import java.util.ArrayList;
@@ -12,8 +13,10 @@ final class RpcBatch {
 
     private final RpcOutput output;
 
-    // Guarded by the output.
+    @GuardedBy("output")
     private final List<JsonMap> responses = new ArrayList<>();
+
+    @GuardedBy("output")
     private int unsettled;
 
     RpcBatch(RpcOutput output, int messages) {

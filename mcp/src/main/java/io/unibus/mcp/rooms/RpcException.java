@@ -5,10 +5,6 @@ import io.unibus.gateway.json.JsonMap;
 
 /** The refusal of a request by an error of JSON-RPC, which the host gets, and not the model. */
 final class RpcException extends RuntimeException {
-    static final int PARSE_ERROR = -32700;
-    static final int INVALID_REQUEST = -32600;
-    static final int METHOD_NOT_FOUND = -32601;
-    static final int INVALID_PARAMS = -32602;
     static final int UNSUPPORTED_VERSION = -32022;
 
     private static final long serialVersionUID = 1L;

@@ -2,15 +2,13 @@ package io.unibus.mcp.rooms;
 
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.JsonRpc;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
-import java.util.Optional;
 
 /** Writes messages of JSON-RPC, each as one line. Thread-safe; its monitor keeps other writers out. */
 final class RpcOutput {
-    private static final JsonMap MESSAGE = Json.object().with("jsonrpc", "2.0");
-
     private final OutputStream output;
     private volatile boolean isBroken;
 
@@ -18,17 +16,8 @@ final class RpcOutput {
         this.output = output;
     }
 
-    static JsonMap result(Json id, JsonMap result) {
-        return MESSAGE.with("id", id).with("result", result);
-    }
-
-    /** Returns an error response. Where the id is unknown, MCP leaves it out. */
-    static JsonMap error(Optional<Json> id, RpcException error) {
-        return id.map(known -> MESSAGE.with("id", known)).orElse(MESSAGE).with("error", error.toJson());
-    }
-
     void notification(String method, JsonMap params) {
-        write(MESSAGE.with("method", method).with("params", params));
+        write(JsonRpc.notification(method).with("params", params));
     }
 
     synchronized void write(Json message) {

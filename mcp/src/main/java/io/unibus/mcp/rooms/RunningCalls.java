@@ -2,6 +2,8 @@ package io.unibus.mcp.rooms;
 
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.JsonRpc;
+import io.unibus.gateway.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +65,7 @@ final class RunningCalls implements AutoCloseable {
      */
     void begin(Json id, Optional<Json> progressToken, Work work, Consumer<Optional<JsonMap>> answer) {
         if (calls.containsKey(id)) {
-            throw new RpcException(RpcException.INVALID_REQUEST, "a request with this id is still running");
+            throw new RpcException(JsonRpc.INVALID_REQUEST, "a request with this id is still running");
         }
         if (calls.size() >= MAX_CALLS) {
             answer.accept(Optional.of(ToolResult.failure(new ToolException(

@@ -1,9 +1,11 @@
 package io.unibus.mcp.stdio;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.LineStream;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.mcp.Envelope;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
@@ -40,9 +42,13 @@ final class ClientSession implements AutoCloseable {
     private final CountDownLatch sendingEnded = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Set<Json> openRequests = new LinkedHashSet<>();
+
+    @GuardedBy("this")
     private Optional<RepeatedRequest> repeated = Optional.empty();
+
+    @GuardedBy("this")
     private Optional<CallException> loss = Optional.empty();
 
     ClientSession(OutgoingCall call, Receiver receiver) {
@@ -76,8 +82,8 @@ final class ClientSession implements AutoCloseable {
         } finally {
             isLate.complete(false);
         }
-        Daemons.start("mcp-to-client", this::receive);
-        Daemons.start("mcp-heartbeat", this::beat);
+        DaemonThreads.start("mcp-to-client", this::receive);
+        DaemonThreads.start("mcp-heartbeat", this::beat);
     }
 
     /** Sends a message, waiting while the server is behind. Returns false, and sends nothing, if the session has ended. */

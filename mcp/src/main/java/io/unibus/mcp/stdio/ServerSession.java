@@ -3,6 +3,7 @@ package io.unibus.mcp.stdio;
 import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.gateway.json.LineStream;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.mcp.Envelope;
 import io.unibus.mcp.RefusedMessageException;
 import io.unibus.mcp.RootsPolicy;
@@ -40,7 +41,7 @@ final class ServerSession {
     private final LineStream fromClient;
     private final LineStream fromServer;
     /** Held while a line is written to the client. */
-    private final Object toClient = new Object();
+    private final Object outputLock = new Object();
 
     ServerSession(IncomingCall call, Process server, RootsPolicy roots, Consumer<String> log) {
         this.call = call;
@@ -59,8 +60,8 @@ final class ServerSession {
      */
     String relay(BooleanSupplier isFull) throws InterruptedException {
         call.send("\n");
-        Thread input = Daemons.start("mcp-to-server", this::copyToServer);
-        Thread output = Daemons.start("mcp-from-server", this::copyFromServer);
+        Thread input = DaemonThreads.start("mcp-to-server", this::copyToServer);
+        Thread output = DaemonThreads.start("mcp-from-server", this::copyFromServer);
         long pollsWithoutInput = 0;
         while (!server.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
             if (!output.isAlive() && !server.waitFor(LAST_OUTPUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -102,7 +103,7 @@ final class ServerSession {
                 copyLine(message.content(), input);
             }
         } catch (RefusedMessageException e) {
-            synchronized (toClient) {
+            synchronized (outputLock) {
                 copyLine(new ByteArrayInputStream(e.response().toBytes()), call.output());
             }
         }
@@ -114,7 +115,7 @@ final class ServerSession {
             while (fromServer.nextLine()) {
                 byte[] head = fromServer.readNBytes(CHECKED_BYTES);
                 if (beginsMessage(head)) {
-                    synchronized (toClient) {
+                    synchronized (outputLock) {
                         call.output().write(head);
                         copyLine(fromServer, call.output());
                     }

@@ -1,8 +1,10 @@
 package io.unibus.mcp.stdio;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.JsonRpc;
 import io.unibus.mcp.Envelope;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,9 +50,13 @@ final class SessionSetup {
     private volatile Optional<Handshake> handshake = Optional.empty();
     private volatile Optional<RpcLine> confirmation = Optional.empty();
 
-    // Guarded by this.
+    @GuardedBy("this")
     private final Map<Json, RpcLine> unanswered = new HashMap<>();
+
+    @GuardedBy("this")
     private final Map<Json, RpcLine> subscriptions = new LinkedHashMap<>();
+
+    @GuardedBy("this")
     private Optional<RpcLine> logLevel = Optional.empty();
 
     /** Keeps a message of the client if it belongs to the setup. */
@@ -138,7 +144,7 @@ final class SessionSetup {
     }
 
     private static JsonMap notification(String name) {
-        return Json.object().with("jsonrpc", "2.0").with("method", "notifications/" + name);
+        return JsonRpc.notification("notifications/" + name);
     }
 
     private static Json uriOf(RpcLine request) {

@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.LineStream;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.mcp.Envelope;
 import io.unibus.mcp.RemoteServer;
 import java.io.IOException;
@@ -51,7 +52,7 @@ public final class StdioBridge implements AutoCloseable {
 
     /** Relays until the client's input has ended and the server has finished, or the client reads no more, or this is closed. */
     public void run(InputStream fromClient) {
-        Daemons.start("mcp-from-client", () -> read(new LineStream(fromClient)));
+        DaemonThreads.start("mcp-from-client", () -> read(new LineStream(fromClient)));
         ended.join();
     }
 

@@ -1,4 +1,4 @@
-package io.unibus.cli.peer;
+package io.unibus.gateway.json;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class LineReaderTest {
+final class TextLinesTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 7, 1000})
     void linesAreTheSameHoweverTheBytesArrive(int bytesPerRead) throws IOException {
@@ -40,7 +40,8 @@ final class LineReaderTest {
                 return length;
             }
         };
-        assertThat(new LineReader(endless, 100_000).next()).contains(new LineReader.TooLong(1));
+        assertThat(new LineInput(endless, 100_000).nextText().orElseThrow().isTooLong())
+                .isTrue();
     }
 
     private static List<String> lines(String input, int bytesPerRead) throws IOException {
@@ -50,13 +51,11 @@ final class LineReaderTest {
                 return super.read(bytes, offset, Math.min(length, bytesPerRead));
             }
         };
-        LineReader reader = new LineReader(slow, 4);
+        LineInput reader = new LineInput(slow, 4);
         List<String> lines = new ArrayList<>();
-        for (Optional<LineReader.Line> line = reader.next(); line.isPresent(); line = reader.next()) {
-            lines.add(line.get().number() + " "
-                    + (line.get() instanceof LineReader.Whole whole
-                            ? new String(whole.bytes(), ISO_8859_1)
-                            : "too long"));
+        for (Optional<LineInput.Line> line = reader.nextText(); line.isPresent(); line = reader.nextText()) {
+            lines.add((lines.size() + 1) + " "
+                    + (!line.get().isTooLong() ? new String(line.get().bytes(), ISO_8859_1) : "too long"));
         }
         return lines;
     }
