@@ -9,6 +9,15 @@ final class GatewaySessionTest {
     private final ManualSession manual = new ManualSession();
 
     @Test
+    void streamsOfARoomKeepTheirQueueWhileSharedStateChanges() {
+        manual.request(1, 0);
+        manual.session.gateway().savedPositions().add("team bot");
+        manual.request(2, 0);
+        manual.runTasks();
+        assertThat(manual.begun).extracting(OpenRequest::id).containsExactly(Json.of(1), Json.of(2));
+    }
+
+    @Test
     void idIsTakenUntilItsRequestEnds() {
         manual.request(1, 0);
         manual.request(1, 0);
@@ -31,7 +40,7 @@ final class GatewaySessionTest {
 
     @Test
     void streamWithoutAnIdDoesNotBegin() {
-        manual.session.notify("stream", Json.object(), 0);
+        manual.session.notify("stream", Json.object().with("room", "team"), 0);
         manual.runTasks();
         assertThat(manual.begun).isEmpty();
     }

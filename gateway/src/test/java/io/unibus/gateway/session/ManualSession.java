@@ -21,11 +21,11 @@ final class ManualSession {
                     tasks::add),
             outlet,
             method -> new Operation(
-                    OpenRequest.Kind.STREAM, Operation.Place.WORKER, (request, params) -> begun.add(request)),
+                    OpenRequest.Kind.STREAM, Operation.Place.REGISTRY, (request, params) -> begun.add(request)),
             closed -> {});
 
     void request(int id, int bytes) {
-        session.request(Json.of(id), "stream", Json.object(), bytes);
+        session.request(Json.of(id), "stream", Json.object().with("room", "team"), bytes);
     }
 
     void runTasks() {
