@@ -92,8 +92,7 @@ public final class NatsBinary {
 
     /**
      * Installs the program as {@code <binDirectory>/<version>-<sha256>/nats-server}, mode 0700, unless it is already
-     * there undamaged. Its digest is verified once, and again when the file was modified since. Other versions are
-     * left alone.
+     * there undamaged. Other versions are left alone.
      *
      * @throws NatsServerException {@code DIRECTORY_UNUSABLE} or {@code BINARY_UNUSABLE}
      */
@@ -107,7 +106,6 @@ public final class NatsBinary {
             if (!isIntact(executable)) {
                 unpack(executable);
                 PrivateFiles.syncDirectory(bin);
-                VerificationMark.put(executable);
             }
         } catch (IOException e) {
             throw PrivateFiles.unusable("install nats-server as", executable, e);
@@ -120,16 +118,9 @@ public final class NatsBinary {
         if (!Files.isRegularFile(executable) || !Files.isExecutable(executable)) {
             return false;
         }
-        if (VerificationMark.isOn(executable)) {
-            return true;
-        }
         try (InputStream in = Files.newInputStream(executable)) {
-            if (!copy(in, OutputStream.nullOutputStream()).equals(sha256)) {
-                return false;
-            }
+            return copy(in, OutputStream.nullOutputStream()).equals(sha256);
         }
-        VerificationMark.put(executable);
-        return true;
     }
 
     private void unpack(Path executable) throws IOException {

@@ -32,9 +32,7 @@ class NatsBinaryIT {
         assertThat(mode(binary.executable())).isEqualTo("rwx------");
         assertThat(mode(binary.executable().resolveSibling(""))).isEqualTo("rwx------");
         try (Stream<Path> files = Files.list(binary.executable().resolveSibling(""))) {
-            assertThat(files)
-                    .containsExactlyInAnyOrder(
-                            binary.executable(), binary.executable().resolveSibling("verified"));
+            assertThat(files).containsExactlyInAnyOrder(binary.executable());
         }
     }
 
@@ -50,16 +48,6 @@ class NatsBinaryIT {
 
         assertThat(Files.getLastModifiedTime(program)).isEqualTo(time);
         assertThat(other).hasContent("other");
-    }
-
-    @Test
-    void doesNotReadAProgramAgainThatNobodyTouched() throws IOException {
-        Path program = NatsBinary.bundled().installInto(directory).executable();
-        assertThat(VerificationMark.isOn(program)).isTrue();
-        Files.setLastModifiedTime(program, FileTime.fromMillis(1000));
-        assertThat(VerificationMark.isOn(program)).isFalse();
-        NatsBinary.bundled().installInto(directory);
-        assertThat(VerificationMark.isOn(program)).isTrue();
     }
 
     @Test

@@ -28,8 +28,7 @@ import java.util.Optional;
  * <p><b>Not guaranteed:</b> reads of different records are not taken at the same moment. A {@link RoomState}, however,
  * has a room and its members at one revision.
  *
- * <p><b>Blocking.</b> Methods may block for as long as the operation timeout, but never within {@link NonBlockingReads},
- * which they end instead.
+ * <p><b>Blocking.</b> Methods may block for as long as the operation timeout.
  *
  * <p>Every method may throw a {@link StoreException}: {@link StoreUnavailableException} when nothing was written and a
  * later attempt may succeed, {@link OutcomeUnknownException} when a write may or may not have happened, {@link

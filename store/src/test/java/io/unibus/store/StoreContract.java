@@ -59,7 +59,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -1383,68 +1382,6 @@ public abstract class StoreContract {
     // Reads that must not block
 
     @Test
-    void whatIsInMemoryIsReadWithoutBlocking() {
-        done(store.addUser(member(ALICE)));
-        RoomState state = roomOf(ALICE, BOB);
-        assertThat(readWithoutBlocking(() -> store.findUser(ALICE))).contains(member(ALICE));
-        assertThat(readWithoutBlocking(() -> store.findUser(NOBODY))).isEmpty();
-        assertThat(readWithoutBlocking(() -> store.findRoom(ROOM))).contains(state);
-        assertThat(readWithoutBlocking(() -> {
-                    assertThat(store.findUser(ALICE)).isPresent();
-                    return store.findRoom(ROOM);
-                }))
-                .contains(state);
-    }
-
-    /**
-     * Reads as an I/O thread does. When that would block, it first reads like other threads, which brings the record
-     * into memory.
-     */
-    private static <T> T readWithoutBlocking(Supplier<T> read) {
-        long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
-        while (System.nanoTime() - end < 0) {
-            Optional<T> found = NonBlockingReads.run(read);
-            if (found.isPresent()) {
-                return found.get();
-            }
-            T unused = read.get();
-        }
-        throw new AssertionError("every read would have blocked");
-    }
-
-    @Test
-    void nonBlockingReadSeesEveryWriteThatReturnedBefore() {
-        done(store.addUser(admin(CAROL)));
-        for (int number = 10; number < 10 + ROUNDS; number++) {
-            Endpoint endpoint = endpoint(number);
-            assertThat(readWithoutBlocking(() -> store.findUser(endpoint))).isEmpty();
-            done(store.addUser(member(endpoint)));
-            NonBlockingReads.run(() -> store.findUser(endpoint))
-                    .ifPresent(found -> assertThat(found).contains(member(endpoint)));
-            assertThat(readWithoutBlocking(() -> store.findUser(endpoint))).isPresent();
-            User revoked = done(store.revokeUser(endpoint, LATER));
-            NonBlockingReads.run(() -> store.findUser(endpoint))
-                    .ifPresent(found -> assertThat(found).contains(revoked));
-        }
-    }
-
-    @Test
-    void writeIsRefusedToThreadsThatMustNotBlock() {
-        RoomState state = roomOf(ALICE, BOB);
-        assertThat(NonBlockingReads.run(() -> store.addUser(member(CAROL)))).isEmpty();
-        assertThat(NonBlockingReads.run(() -> store.createRoom(openRoom(new RoomId("other"), CAROL))))
-                .isEmpty();
-        assertThat(NonBlockingReads.run(() -> store.deleteRoom(state, LATER))).isEmpty();
-        assertThat(NonBlockingReads.run(() -> {
-                    store.confirmWritable();
-                    return true;
-                }))
-                .isEmpty();
-        assertThat(store.users()).isEmpty();
-        assertThat(store.rooms(PageRequest.first(10))).containsExactly(state.room());
-    }
-
-    @Test
     void closedStoreSaysSoAndMayBeClosedAgain() throws Exception {
         store.close();
         store.close();
@@ -1452,9 +1389,6 @@ public abstract class StoreContract {
         assertThatThrownBy(() -> store.findRoom(ROOM)).isInstanceOf(StoreException.class);
         assertThatThrownBy(() -> store.addUser(member(ALICE))).isInstanceOf(StoreException.class);
         assertThatThrownBy(store::confirmWritable).isInstanceOf(StoreException.class);
-        assertThatThrownBy(
-                        () -> NonBlockingReads.run(() -> store.findRoom(ROOM)).orElseThrow())
-                .isInstanceOf(RuntimeException.class);
         store = open();
     }
 

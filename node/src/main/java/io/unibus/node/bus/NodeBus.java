@@ -20,7 +20,6 @@ import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.login.AuthCalloutResponder;
 import io.unibus.node.bus.login.AuthRequest;
-import io.unibus.node.bus.login.CalloutJwtIssuer;
 import io.unibus.node.bus.login.LoginGate;
 import io.unibus.node.bus.login.LoginPolicy;
 import io.unibus.node.bus.login.OpenLoginPolicy;
@@ -230,12 +229,7 @@ public final class NodeBus implements AutoCloseable {
                     .logListener(this::childSaid)
                     .build();
             AuthCalloutResponder responder = new AuthCalloutResponder(
-                    new CalloutJwtIssuer(issuer, clock),
-                    BusAccounts.PEERS,
-                    AuthRequest.PEER,
-                    gate,
-                    relayed,
-                    roster.local()::admitted);
+                    issuer, clock, BusAccounts.PEERS, AuthRequest.PEER, gate, relayed, roster.local()::admitted);
             Consumer<Connection> services = connection -> {
                 responder.serve(connection);
                 roster.serve(connection);

@@ -14,9 +14,6 @@ public final class Main {
         JavaCrypto.prefer();
         // The client library logs through the platform, whose own format has two lines.
         System.getProperties().putIfAbsent("java.util.logging.SimpleFormatter.format", "unibus: %5$s%6$s%n");
-        if (args.length > 0 && args[0].equals("node")) {
-            LibraryPreloader.start();
-        }
         PathEncoding.problem(args).ifPresent(problem -> {
             System.err.println("unibus: " + problem);
             System.exit(ExitCode.CONFIGURATION.code());

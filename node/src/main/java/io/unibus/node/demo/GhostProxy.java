@@ -10,12 +10,18 @@ import io.unibus.protocol.MemberRole;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProxySelector;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -25,9 +31,10 @@ import java.util.regex.Pattern;
  * list. It is bound when opened, so that the honest node can be configured with its name. Closed by whoever opened it.
  */
 final class GhostProxy implements AutoCloseable {
+    private static final Duration LIMIT = Duration.ofSeconds(10);
     private static final Pattern MEMBERS = Pattern.compile("/rooms/[^/]+/members");
     private static final Set<String> HOP_BY_HOP_FIELDS =
-            Set.of("connection", "content-length", "transfer-encoding", "upgrade", "http2-settings");
+            Set.of("host", "connection", "content-length", "transfer-encoding", "upgrade", "http2-settings");
 
     private final HttpServer server;
     private final Endpoint ghost;
@@ -58,42 +65,43 @@ final class GhostProxy implements AutoCloseable {
     }
 
     void start(URI honest) {
-        server.createContext("/", exchange -> forward(honest, exchange));
+        // With the honest node as the client's proxy, Host stays as it is. The signature of a request covers it.
+        HttpClient client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(ProxySelector.of(new InetSocketAddress(honest.getHost(), honest.getPort())))
+                .build();
+        server.createContext("/", exchange -> forward(client, exchange));
         server.start();
     }
 
-    private void forward(URI honest, HttpExchange exchange) throws IOException {
+    private void forward(HttpClient client, HttpExchange exchange) throws IOException {
         try (exchange) {
-            PlainExchange.Response response = PlainExchange.send(
-                    honest,
-                    exchange.getRequestMethod(),
-                    exchange.getRequestURI().toString(),
-                    forwardedFields(exchange.getRequestHeaders()),
-                    exchange.getRequestBody().readAllBytes());
+            HttpResponse<byte[]> response = client.send(requestOf(exchange), BodyHandlers.ofByteArray());
             byte[] body = isListOfMembers(exchange, response) ? withGhost(response.body()) : response.body();
-            String type = response.headers().getOrDefault("content-type", "application/json");
-            exchange.getResponseHeaders().set("Content-Type", type);
-            exchange.sendResponseHeaders(response.status(), body.length == 0 ? -1 : body.length);
+            exchange.getResponseHeaders().put("Content-Type", response.headers().allValues("Content-Type"));
+            exchange.sendResponseHeaders(response.statusCode(), body.length == 0 ? -1 : body.length);
             exchange.getResponseBody().write(body);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
-    /**
-     * Returns the header lines to forward. {@code Host} stays as it is, because the signature of a request covers it.
-     */
-    private static List<String> forwardedFields(Map<String, List<String>> headers) {
-        List<String> lines = new ArrayList<>();
-        headers.forEach((name, values) -> {
+    private HttpRequest requestOf(HttpExchange exchange) throws IOException {
+        byte[] body = exchange.getRequestBody().readAllBytes();
+        HttpRequest.Builder request = HttpRequest.newBuilder(url().resolve(exchange.getRequestURI()))
+                .method(exchange.getRequestMethod(), BodyPublishers.ofByteArray(body))
+                .timeout(LIMIT);
+        exchange.getRequestHeaders().forEach((name, values) -> {
             if (!HOP_BY_HOP_FIELDS.contains(name.toLowerCase(Locale.ROOT))) {
-                values.forEach(value -> lines.add(name + ": " + value));
+                values.forEach(value -> request.header(name, value));
             }
         });
-        return lines;
+        return request.build();
     }
 
-    private static boolean isListOfMembers(HttpExchange exchange, PlainExchange.Response response) {
+    private static boolean isListOfMembers(HttpExchange exchange, HttpResponse<?> response) {
         return exchange.getRequestMethod().equals("GET")
-                && response.status() == 200
+                && response.statusCode() == 200
                 && MEMBERS.matcher(exchange.getRequestURI().getPath()).matches();
     }
 

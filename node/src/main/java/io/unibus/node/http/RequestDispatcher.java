@@ -20,7 +20,6 @@ import io.unibus.node.http.transport.BodyBudget;
 import io.unibus.node.http.transport.BodyReader;
 import io.unibus.node.http.transport.HttpLimits;
 import io.unibus.node.http.transport.UnsentAnswers;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.kv.ClockReading;
 import java.time.Duration;
@@ -150,13 +149,8 @@ final class RequestDispatcher implements HttpHandler {
     }
 
     private void answer(HttpServerExchange exchange, Route route, RouteRequest request, ClockReading begin) {
-        Optional<HttpAnswer> immediate = switch (route.execution()) {
-            case WORKER -> Optional.empty();
-            case IO_IF_READY -> answerWithoutBlocking(route, request);
-            case IO -> Optional.of(answer(route, request));
-        };
-        if (immediate.isPresent()) {
-            sendCounted(exchange, refuseIfOld(route, immediate.get(), begin));
+        if (route.execution() == Route.Execution.IO) {
+            sendCounted(exchange, refuseIfOld(route, answer(route, request), begin));
         } else {
             answerOnWorker(exchange, route, request, begin);
         }
@@ -205,15 +199,6 @@ final class RequestDispatcher implements HttpHandler {
             return ProblemMapper.quorumUnconfirmed().answer();
         }
         return answer;
-    }
-
-    /** Returns the answer; empty if a worker thread must find it, because that would block. */
-    private Optional<HttpAnswer> answerWithoutBlocking(Route route, RouteRequest request) {
-        try {
-            return NonBlockingReads.run(() -> route.handler().answer(request).writtenFor(request.level()));
-        } catch (RuntimeException | Error e) {
-            return Optional.of(failure(route, e));
-        }
     }
 
     private HttpAnswer answer(Route route, RouteRequest request) {

@@ -9,7 +9,6 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.errors.StoreException;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,7 +52,6 @@ public final class UsageReader {
      * long before the leader does. Without an answer in half a second it returns the {@link #recent} usage.
      */
     public Optional<HistoryUsage> present(RoomId room) {
-        NonBlockingReads.aboutToBlock();
         try {
             StreamInfo stream =
                     bus.historyConnection().jetStreamManagement(BRIEFLY).getStreamInfo(BusSubjects.historyStream(room));

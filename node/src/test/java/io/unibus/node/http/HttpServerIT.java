@@ -17,7 +17,6 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.errors.StoreMigratedException;
@@ -713,18 +712,11 @@ class HttpServerIT {
     }
 
     @Test
-    void recordIsReadOnAnIoThreadUnlessThatWouldBlock() throws Exception {
+    void storeIsNeverReadOnAnIoThread() throws Exception {
         store.addUser(User.active(ALICE, new Handle("alice"), UserRole.MEMBER, Instant.EPOCH));
         Queue<String> threads = new ConcurrentLinkedQueue<>();
         store.beforeEachCall(() -> threads.add(Thread.currentThread().getName()));
         String path = "/users/" + ALICE;
-        assertThat(get(path).statusCode()).isEqualTo(200);
-        assertThat(threads).isNotEmpty().allMatch(name -> name.contains("I/O"));
-        threads.clear();
-        store.beforeEachCall(() -> {
-            NonBlockingReads.aboutToBlock();
-            threads.add(Thread.currentThread().getName());
-        });
         assertThat(get(path).statusCode()).isEqualTo(200);
         assertThat(threads).isNotEmpty().noneMatch(name -> name.contains("I/O"));
     }
@@ -789,7 +781,6 @@ class HttpServerIT {
     }
 
     private static void await(CountDownLatch latch) {
-        NonBlockingReads.aboutToBlock();
         try {
             assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {

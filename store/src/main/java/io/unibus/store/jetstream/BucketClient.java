@@ -1,6 +1,5 @@
 package io.unibus.store.jetstream;
 
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.errors.StoreUnavailableException;
@@ -77,26 +76,6 @@ record BucketClient(
         } while (!deadline.hasPassed());
         throw new QuorumUnconfirmedException(
                 "the quorum's confirmation expired during every attempt to read; try again", null);
-    }
-
-    /**
-     * Reads the views like {@link #readBoundedStale}, but ends {@link NonBlockingReads} when the quorums' confirmations
-     * that are there already do not suffice.
-     *
-     * @param read reads the views; called at most once
-     */
-    <T> T readWithoutBlocking(Set<Bucket> buckets, Supplier<T> read) {
-        List<ReadBarrier.Confirmation> confirmations = new ArrayList<>(buckets.size());
-        for (Bucket bucket : buckets) {
-            confirmations.add(barrier(bucket).latest().orElseThrow(NonBlockingReads::wouldBlock));
-        }
-        T result = read.get();
-        for (ReadBarrier.Confirmation confirmation : confirmations) {
-            if (!confirmation.isCurrent()) {
-                throw NonBlockingReads.wouldBlock();
-            }
-        }
-        return result;
     }
 
     /** Waits until the views of these buckets have every write that was acknowledged before this call. */

@@ -17,7 +17,6 @@ import io.unibus.store.ChangePosition;
 import io.unibus.store.ChangeSource;
 import io.unibus.store.LinkPage;
 import io.unibus.store.NewRoom;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.Outcome;
 import io.unibus.store.PageRequest;
 import io.unibus.store.RecordCounts;
@@ -333,14 +332,12 @@ public final class JetStreamStore implements Store {
 
     @Override
     public Optional<RoomKey> findKey(RoomId room, Epoch epoch, Endpoint endpoint) {
-        NonBlockingReads.aboutToBlock();
         return read(ROOMS, () -> rooms.record(room)).flatMap(record -> keys.find(record, epoch, endpoint));
     }
 
     @Override
     public List<RoomLink> links(RoomId room, long from, int limit) {
         LinkPage.requireRange(from, limit);
-        NonBlockingReads.aboutToBlock();
         Optional<RoomRecord> record = read(ROOMS, () -> rooms.record(room));
         try {
             return record.map(found -> links.read(found, from, limit)).orElse(List.of());
@@ -433,14 +430,11 @@ public final class JetStreamStore implements Store {
 
     private <T> T read(Set<Bucket> from, Supplier<T> reader) {
         requireOpen();
-        return NonBlockingReads.isActive()
-                ? buckets.readWithoutBlocking(from, reader)
-                : buckets.readBoundedStale(from, reader, deadline());
+        return buckets.readBoundedStale(from, reader, deadline());
     }
 
-    /** Returns the deadline of an operation that begins now and may block. */
+    /** Returns the deadline of an operation that begins now. */
     private Deadline deadline() {
-        NonBlockingReads.aboutToBlock();
         return Deadline.in(options.operationTimeout(), options.nanoTime());
     }
 

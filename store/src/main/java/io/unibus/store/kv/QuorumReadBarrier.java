@@ -8,7 +8,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -142,21 +141,6 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
     @Override
     public CompletableFuture<Confirmation> boundedStale() {
         return confirmationWithin(limits.staleness());
-    }
-
-    @Override
-    public Optional<Confirmation> latest() {
-        synchronized (lock) {
-            TimedConfirmation confirmation = latest;
-            long now = nanoTime.getAsLong();
-            if (closed
-                    || confirmation == null
-                    || now - confirmation.begun.nanos() > limits.staleness().toNanos()
-                    || !confirmation.isCurrent()) {
-                return Optional.empty();
-            }
-            return running == null && isRenewalDue(confirmation, now) ? Optional.empty() : Optional.of(confirmation);
-        }
     }
 
     /** Returns whether the next write should begin, so that reads need not wait when this confirmation expires. */

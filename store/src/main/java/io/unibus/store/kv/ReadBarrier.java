@@ -1,7 +1,6 @@
 package io.unibus.store.kv;
 
 import io.unibus.store.errors.QuorumUnconfirmedException;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -24,12 +23,6 @@ public interface ReadBarrier {
      * quorum confirms that within the operation timeout. Does not block.
      */
     CompletableFuture<Confirmation> boundedStale();
-
-    /**
-     * Returns the confirmation for a read with bounded staleness if there is one already. Writes nothing, and so never
-     * blocks; empty also when the next write is due, which {@link #boundedStale} begins.
-     */
-    Optional<Confirmation> latest();
 
     /**
      * Begins a linearizable read. The future completes when the view has every write that was acknowledged before this

@@ -1,7 +1,6 @@
 package io.unibus.store.sqlite;
 
 import io.unibus.protocol.MalformedException;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.errors.StoreException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -91,7 +90,6 @@ final class ReadConnections {
     }
 
     private void acquire() {
-        NonBlockingReads.aboutToBlock();
         try {
             if (!permits.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw errors.unavailable("other reads did not finish within " + timeout, "try again", null);

@@ -3,7 +3,6 @@ package io.unibus.store.sqlite;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.RoomState;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -26,8 +25,6 @@ final class RecordCache implements AutoCloseable {
      * all the same.
      */
     private static final Duration IN_USE_VALIDITY = Duration.ofMillis(10);
-
-    private static final int MAX_SPINS = 500;
 
     private final DatabaseFile file;
     private final SqliteErrors errors;
@@ -138,10 +135,7 @@ final class RecordCache implements AutoCloseable {
     }
 
     private <K, V> Optional<V> find(LatestRecords<K, V> records, K key, Supplier<Optional<V>> reading) {
-        long arrived = NonBlockingReads.arrivalNanos();
-        if (NonBlockingReads.isActive()) {
-            return findWithoutBlocking(records, key, arrived);
-        }
+        long arrived = System.nanoTime();
         long before;
         lock.lock();
         try {
@@ -162,30 +156,6 @@ final class RecordCache implements AutoCloseable {
             lock.unlock();
         }
         return found;
-    }
-
-    private <K, V> Optional<V> findWithoutBlocking(LatestRecords<K, V> records, K key, long arrived) {
-        if (!lockWithoutBlocking()) {
-            throw NonBlockingReads.wouldBlock();
-        }
-        try {
-            if ((isCheckedSince(arrived) || checkWithoutBlocking()) && records.knows(key)) {
-                return records.get(key);
-            }
-        } finally {
-            lock.unlock();
-        }
-        throw NonBlockingReads.wouldBlock();
-    }
-
-    /** Tries for some microseconds: as long as most checks take, and less than it takes to wake another thread. */
-    private boolean lockWithoutBlocking() {
-        boolean locked = lock.tryLock();
-        for (int spins = 0; !locked && spins < MAX_SPINS; spins++) {
-            Thread.onSpinWait();
-            locked = lock.tryLock();
-        }
-        return locked;
     }
 
     private boolean isCheckedSince(long arrived) {
@@ -224,27 +194,6 @@ final class RecordCache implements AutoCloseable {
                 forgetAll();
             }
         }
-    }
-
-    /**
-     * Checks for commits since the last check, without access to the disk. Returns false if there may be some, or if
-     * the file is due for inspection; {@link #check} then finds out.
-     */
-    private boolean checkWithoutBlocking() {
-        long begun = System.nanoTime();
-        SqliteSession session = versionSession;
-        if (closed || session == null || commitDetected || inUseUntil.hasPassed()) {
-            return false;
-        }
-        try {
-            commitDetected = hasNewCommits(session, Duration.ZERO);
-        } catch (SQLException e) {
-            return false; // mostly a lock, for which the next check waits
-        }
-        if (!commitDetected) {
-            checkedNanos = begun;
-        }
-        return !commitDetected;
     }
 
     private static boolean hasNewCommits(SqliteSession session, Duration patience) throws SQLException {

@@ -1,7 +1,6 @@
 package io.unibus.store.sqlite;
 
 import io.unibus.protocol.MalformedException;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.errors.OutcomeUnknownException;
 import io.unibus.store.errors.StoreException;
 import java.sql.SQLException;
@@ -70,7 +69,6 @@ final class TransactionWriter {
      * @param onEnd runs after this transaction and before the next, whatever the outcome
      */
     <T> T write(Work<T> work, Runnable onEnd) {
-        NonBlockingReads.aboutToBlock();
         WriteRequest<T> request = new WriteRequest<>(work, onEnd, LockDeadline.in(timeout));
         waiting.add(request);
         while (!request.isDone()) {
@@ -162,7 +160,6 @@ final class TransactionWriter {
      * another thread began it.
      */
     void confirm() {
-        NonBlockingReads.aboutToBlock();
         long arrived = begun.get();
         LockDeadline deadline = LockDeadline.in(timeout);
         acquire(deadline);

@@ -242,39 +242,6 @@ class QuorumReadBarrierTest {
     }
 
     @Test
-    void latestConfirmationIsReturnedWithoutAWrite() {
-        QuorumReadBarrier barrier = barrier(Duration.ofSeconds(2));
-        assertThat(barrier.latest()).isEmpty();
-        assertThat(puts.count).isZero();
-        var unused = barrier.boundedStale();
-        assertThat(barrier.latest()).as("not acknowledged yet").isEmpty();
-        puts.acknowledge();
-        clock.pass(Duration.ofSeconds(1));
-        assertThat(barrier.latest()).isPresent();
-        clock.pass(Duration.ofMillis(100));
-        assertThat(barrier.latest()).as("the next write is due").isEmpty();
-        assertThat(puts.count).isEqualTo(1);
-        assertThat(barrier.boundedStale()).isCompleted();
-        assertThat(barrier.latest()).as("the next write is under way").isPresent();
-        assertThat(puts.count).isEqualTo(2);
-        clock.pauseProcess(Duration.ofMillis(901));
-        assertThat(barrier.latest()).as("expired").isEmpty();
-    }
-
-    @Test
-    void noLatestConfirmationCountsAfterARepairOrTheEnd() {
-        QuorumReadBarrier barrier = barrier(Duration.ofSeconds(2));
-        var unused = barrier.boundedStale();
-        puts.acknowledge();
-        tail.generation++;
-        assertThat(barrier.latest()).isEmpty();
-        tail.generation--;
-        assertThat(barrier.latest()).isPresent();
-        barrier.close();
-        assertThat(barrier.latest()).isEmpty();
-    }
-
-    @Test
     void askingNowNeedsAWriteThatBeginsNow() {
         QuorumReadBarrier barrier = barrier(Duration.ofSeconds(2));
         var unused = barrier.boundedStale();

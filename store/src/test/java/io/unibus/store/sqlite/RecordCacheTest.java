@@ -12,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.Race;
 import io.unibus.store.RoomState;
 import io.unibus.store.errors.StoreUnavailableException;
@@ -131,27 +130,6 @@ final class RecordCacheTest {
     }
 
     @Test
-    void commitOfAnotherStoreEndsNonBlockingReadsUntilTheFileIsRead() {
-        done(store.addUser(member(endpoint(1))));
-        assertThat(findWithoutBlocking()).contains(member(endpoint(1)));
-        User revoked = done(other.revokeUser(endpoint(1), NOW));
-        for (int i = 0; i < 3; i++) {
-            assertThat(NonBlockingReads.run(() -> store.findUser(endpoint(1)))).isEmpty();
-        }
-        assertThat(findWithoutBlocking()).contains(revoked);
-    }
-
-    /** Reads the user until that does not block; a busy machine may need several attempts. */
-    private Optional<User> findWithoutBlocking() {
-        Optional<Optional<User>> found = Optional.empty();
-        while (found.isEmpty()) {
-            store.findUser(endpoint(1));
-            found = NonBlockingReads.run(() -> store.findUser(endpoint(1)));
-        }
-        return found.get();
-    }
-
-    @Test
     void writeOfAnotherProgramIsSeenByTheNextRead() throws SQLException {
         done(store.addUser(member(endpoint(1))));
         assertThat(store.findUser(endpoint(1)).map(User::isActive)).contains(true);
@@ -183,8 +161,6 @@ final class RecordCacheTest {
                 long reads = 0;
                 while (writers.get() > 0) {
                     long before = committed.get();
-                    NonBlockingReads.run(() -> room(each))
-                            .ifPresent(room -> assertThat(room.revision()).isGreaterThanOrEqualTo(before));
                     assertThat(room(each).revision()).isGreaterThanOrEqualTo(before);
                     reads++;
                 }

@@ -1,5 +1,6 @@
 package io.unibus.node.bus.keys;
 
+import io.nats.client.NKey;
 import io.unibus.protocol.NKeyText;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -56,14 +57,14 @@ public final class BusKeys {
             throw new IllegalArgumentException("the server requests a signature of " + nonce.length
                     + " bytes that are not a nonce of nats-server; nothing was signed");
         }
-        return sign(nonce);
+        byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
+        privateKey.sign(Ed25519.Algorithm.Ed25519, null, nonce, 0, nonce.length, signature, 0);
+        return signature;
     }
 
-    /** Signs a message of this node. Returns 64 bytes of Ed25519. */
-    public byte[] sign(byte[] message) {
-        byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
-        privateKey.sign(Ed25519.Algorithm.Ed25519, null, message, 0, message.length, signature, 0);
-        return signature;
+    /** Returns the key of an account as jnats takes it to sign JWTs. */
+    public NKey asAccountKey() {
+        return NKey.fromSeed(NKeyText.encodeSeed(NKeyText.Kind.ACCOUNT, privateKey.getEncoded()));
     }
 
     @Override

@@ -3,10 +3,16 @@ package io.unibus.node.bus.login;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
+import io.nats.client.NKey;
 import io.nats.client.support.JsonValue;
+import io.nats.client.support.JwtUtils;
+import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.system.RelayedConnections;
 import io.unibus.protocol.MalformedException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.time.InstantSource;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +29,9 @@ public final class AuthCalloutResponder {
 
     private static final Logger log = LoggerFactory.getLogger(AuthCalloutResponder.class);
 
-    private final CalloutJwtIssuer issuer;
+    private final NKey signer;
+    private final String issuer;
+    private final InstantSource clock;
     private final String account;
     private final String user;
     private final LoginPolicy policy;
@@ -37,14 +45,17 @@ public final class AuthCalloutResponder {
      * @param admitted receives each login that is allowed, before the server does; must not block
      */
     public AuthCalloutResponder(
-            CalloutJwtIssuer issuer,
+            BusKeys issuer,
+            InstantSource clock,
             String account,
             String user,
             LoginPolicy policy,
             RelayedConnections relayed,
             Consumer<AuthRequest> admitted) {
         this.admitted = admitted;
-        this.issuer = issuer;
+        this.signer = issuer.asAccountKey();
+        this.issuer = issuer.publicKey();
+        this.clock = clock;
         this.account = account;
         this.user = user;
         this.policy = policy;
@@ -72,6 +83,15 @@ public final class AuthCalloutResponder {
         }
     }
 
+    private String issueJwt(String subject, String name, String audience, String claims) {
+        try {
+            return JwtUtils.issueJWT(
+                    signer, subject, name, null, clock.instant().getEpochSecond(), issuer, audience, () -> claims);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("a key in memory can always sign", e);
+        }
+    }
+
     /** Signs and publishes the answer. */
     private final class SignedReply implements AuthReply {
         private final Connection connection;
@@ -87,7 +107,7 @@ public final class AuthCalloutResponder {
         @Override
         public void allow(BusPermissions permissions) {
             admitted.accept(request);
-            String jwt = issuer.issue(request.userKey(), user, account, permissions.toJson());
+            String jwt = issueJwt(request.userKey(), user, account, permissions.toJson());
             publish("\"jwt\":\"" + jwt + '"');
         }
 
@@ -97,7 +117,7 @@ public final class AuthCalloutResponder {
         }
 
         private void publish(String content) {
-            String answer = issuer.issue(
+            String answer = issueJwt(
                     request.userKey(),
                     request.userKey(),
                     request.connection().serverId(),

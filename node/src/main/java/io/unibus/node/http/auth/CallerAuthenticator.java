@@ -15,7 +15,6 @@ import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Headers;
 import io.unibus.protocol.MalformedException;
-import io.unibus.store.NonBlockingReads;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import java.time.InstantSource;
@@ -77,10 +76,6 @@ public final class CallerAuthenticator {
      *     it is not on the allowlist or was revoked; 429 after too many wrong signatures, or too many requests
      */
     public AdmittedCaller identify(RouteRequest request) {
-        if (mode != BusAuth.OFF) {
-            // To verify a signature takes long, and its nonce is accepted only once.
-            NonBlockingReads.aboutToBlock();
-        }
         return switch (mode) {
             case OFF -> admit(request, endpointInHeader(request), AdmittedCaller.Proof.NONE);
             case SOFT -> identifyBySignatureOrHeader(request, signatures.orElseThrow());

@@ -18,11 +18,6 @@ public record Route(String method, String template, Access access, Execution exe
     public enum Execution {
         /** A worker thread, which may block. */
         WORKER,
-        /**
-         * The I/O thread if the store can answer without blocking, otherwise a worker thread, from the start. For
-         * handlers that only read, and whose answers are small.
-         */
-        IO_IF_READY,
         /** The I/O thread, so that it answers while all workers are busy. For handlers that never block. */
         IO
     }

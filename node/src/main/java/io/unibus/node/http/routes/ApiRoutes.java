@@ -45,8 +45,7 @@ import javax.inject.Inject;
 /**
  * The route table: the paths that this node answers, who may call them, and their handlers.
  *
- * <p>To add a route, add a line here. Use the method {@code user}; use {@code record} only for a GET of one room or
- * user, since that is tried on an I/O thread first. The decision is in {@code node.control.ControlPlane}, where
+ * <p>To add a route, add a line here. Use the method {@code user}. The decision is in {@code node.control.ControlPlane}, where
  * {@code audited} or {@code auditedAsAdmin} writes a change to the audit log. Request and answer are records in
  * {@code protocol}, and {@code client.ControlPlaneClient} gets a method. A list that can grow is answered in pages
  * ({@code ListAnswers}, from a {@code ListSource}), and named under <em>Lists</em> in {@code docs/http-api.md}.
@@ -107,7 +106,8 @@ public final class ApiRoutes {
                                 Room::writeFields,
                                 room -> "/rooms/" + room.roomId())),
                 user("GET", "/rooms", this::rooms),
-                record(
+                user(
+                        "GET",
                         "/rooms/{room}",
                         (caller, request) ->
                                 answer(control.room(caller, request.room()), room -> overview.room(request, room))),
@@ -160,7 +160,8 @@ public final class ApiRoutes {
                                 control.removeNode(caller, request.node(), nodes::remove),
                                 name -> HttpAnswer.noContent())),
                 user("GET", "/users", this::users),
-                record(
+                user(
+                        "GET",
                         "/users/{endpoint}",
                         (caller, request) ->
                                 answerWith(200, control.user(caller, request.endpoint()), User::writeFields)),
@@ -321,21 +322,8 @@ public final class ApiRoutes {
     }
 
     private Route user(String method, String template, Route.UserHandler handler) {
-        return user(method, template, Route.Execution.WORKER, handler);
-    }
-
-    /** Returns a route that answers with a single record. */
-    private Route record(String template, Route.UserHandler handler) {
-        return user("GET", template, Route.Execution.IO_IF_READY, handler);
-    }
-
-    private Route user(String method, String template, Route.Execution execution, Route.UserHandler handler) {
         return new Route(
-                method,
-                template,
-                Route.Access.USER,
-                execution,
-                request -> handler.answer(callers.identify(request), request));
+                method, template, Route.Access.USER, request -> handler.answer(callers.identify(request), request));
     }
 
     private Route loopbackOrAdmin(String template, Route.Handler handler) {

@@ -9,12 +9,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-class LogLineLayoutTest {
+class NodeLoggingTest {
     private static String line(String logger, Level level, @Nullable Throwable failure) {
         LoggingEvent event = new LoggingEvent(
                 "", new LoggerContext().getLogger(logger), level, "{} rooms", failure, new Object[] {3});
         event.setTimeStamp(86_400_000);
-        return new LogLineLayout().doLayout(event);
+        return NodeLogging.lineLayout(new LoggerContext()).doLayout(event);
     }
 
     @Test
