@@ -20,13 +20,13 @@ final class BusModule {
     @Provides
     @Named(CONTROL)
     static ConnectionSource controlAccount(NodeBus bus) {
-        return bus::controlConnection;
+        return bus.child()::controlConnection;
     }
 
     @Provides
     @Named(HISTORY)
     static ConnectionSource historyAccount(NodeBus bus) {
-        return bus::historyConnection;
+        return bus.child()::historyConnection;
     }
 
     @Provides

@@ -28,6 +28,6 @@ final class ClusterModule {
     @Provides
     @Singleton
     static NodeDirectory nodeDirectory(NodeConfig config, NodeBus bus, Optional<ClusterKeeper> cluster) {
-        return new NodeDirectory(config, bus::clientUrl, bus::serverId, cluster);
+        return new NodeDirectory(config, bus.child()::clientUrl, bus.child()::serverId, cluster);
     }
 }

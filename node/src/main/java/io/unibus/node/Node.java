@@ -101,7 +101,8 @@ public final class Node {
         CompletableFuture<Void> busStarted = inBackground("bus-start", () -> times.measure("nats-server", bus::start));
         if (cluster.isPresent()) { // the store is on the bus
             await(busStarted);
-            Runnable conversion = () -> SnapshotStores.convertLayoutOne(bus::controlConnection, config.dataDir());
+            Runnable conversion =
+                    () -> SnapshotStores.convertLayoutOne(bus.child()::controlConnection, config.dataDir());
             times.measure("bootstrap", () -> cluster.get().open(conversion));
         }
         AuditLog auditLog = components.auditLog();
@@ -156,7 +157,7 @@ public final class Node {
                 Locale.ROOT,
                 "node ready http=%s nats=%s store=%s replicas=%d version=%s in=%.2fs",
                 http.url(),
-                bus.clientUrl(),
+                bus.child().clientUrl(),
                 info.store(),
                 config.replicas(),
                 info.version(),
@@ -242,7 +243,7 @@ public final class Node {
      */
     public void stop() {
         NodeLogging.forStopping();
-        components.bus().expectStop();
+        components.bus().child().expectStop();
         shutdown.run();
         ended.complete(Optional.empty());
     }
@@ -273,7 +274,7 @@ public final class Node {
     /** Announces the new certificate to commands on this host before the bus uses it. */
     private void onCertificateRenewed() {
         announce();
-        components.bus().takeCertificate();
+        components.bus().child().takeCertificate();
     }
 
     /** Writes {@code node.json}. Repeated after each start of the child, which has a new pid. */
@@ -283,10 +284,10 @@ public final class Node {
             NodeBus bus = components.bus();
             directory.announce(new DataDirectory.RunningNode(
                     info.pid(),
-                    bus.childPid().orElse(0),
+                    bus.child().pid().orElse(0),
                     components.httpServer().url(),
                     components.httpServer().adminUrl(),
-                    bus.clientUrl(),
+                    bus.child().clientUrl(),
                     components.tls().fingerprints(),
                     config.cluster().map(cluster -> cluster.listen().toString()),
                     config.clusterKey(),

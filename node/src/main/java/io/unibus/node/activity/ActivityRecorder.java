@@ -42,7 +42,10 @@ public final class ActivityRecorder implements AutoCloseable {
     private void sample() {
         start();
         window.add(new ActivityWindow.Reading(
-                nanoTime.getAsLong(), http.requests(), http.refusals() + busRefusals.getAsLong(), bus.peerTraffic()));
+                nanoTime.getAsLong(),
+                http.requests(),
+                http.refusals() + busRefusals.getAsLong(),
+                bus.child().peerTraffic()));
     }
 
     /** Writes the samples of the last 15 minutes. */

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * A temporary server without JetStream that has routes to the other nodes, and this node's connection to it.
- * Thread-safe; closed by the caller of {@link NodeBus#meet}, or with the bus.
+ * Thread-safe; closed by the caller of {@link BusChild#meet}, or with the bus.
  */
 public final class RouteMeeting implements AutoCloseable {
     private final NatsServer server;

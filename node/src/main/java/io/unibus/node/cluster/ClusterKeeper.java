@@ -84,7 +84,7 @@ public final class ClusterKeeper implements AutoCloseable {
     public ClusterKeeper(NodeConfig config, NodeInfo info, NodeBus bus, InstantSource clock) {
         this.config = config;
         this.bus = bus;
-        this.probes = new PeerProbes(bus::routeTls);
+        this.probes = new PeerProbes(bus.child()::routeTls);
         this.httpUrl = config.tls().httpScheme() + "://" + config.http();
         this.natsUrls = List.of(config.tls().busScheme() + "://" + config.nats());
         List<PeerAddress> peers = config.cluster().map(NodeConfig.ClusterConfig::routes).orElse(List.of()).stream()
@@ -95,11 +95,11 @@ public final class ClusterKeeper implements AutoCloseable {
                 .map(ClusterKeeper::peer)
                 .orElse(peer(config.nats()));
         ChildControl child = new BusChildControl(bus);
-        SystemAccountMonitor servers = new SystemAccountMonitor(bus::systemConnection, NodeBus.CONTROL);
+        SystemAccountMonitor servers = new SystemAccountMonitor(bus.child()::systemConnection, NodeBus.CONTROL);
         String instance = UUID.randomUUID().toString();
-        this.bootstrap = new Bootstrap(config.name(), bus::controlConnection, servers, probes, peers, clock);
+        this.bootstrap = new Bootstrap(config.name(), bus.child()::controlConnection, servers, probes, peers, clock);
         this.heartbeats = new HeartbeatExchange(
-                bus::controlConnection,
+                bus.child()::controlConnection,
                 () -> new Heartbeat(
                         info.name(),
                         instance,
@@ -109,35 +109,35 @@ public final class ClusterKeeper implements AutoCloseable {
                         httpUrl,
                         natsUrls.get(0),
                         natsUrls.stream().skip(1).toList(),
-                        bus.serverId().orElse(""),
+                        bus.child().serverId().orElse(""),
                         config.busAuth().toString(),
                         info.startedAt(),
                         RecordKind.levelOf(RecordKind.KNOWN)),
                 clock);
-        this.replicas =
-                new ReplicaKeeper(config.name(), config.replicas(), servers, bus::controlConnection, heartbeats, clock);
+        this.replicas = new ReplicaKeeper(
+                config.name(), config.replicas(), servers, bus.child()::controlConnection, heartbeats, clock);
         this.guard = new IsolationGuard(
-                config.name(), listen, peers, bus::controlConnection, probes, servers, replicas, child);
+                config.name(), listen, peers, bus.child()::controlConnection, probes, servers, replicas, child);
         this.responder = new JoinResponder(
                 config.name(),
                 listen,
-                bus::controlConnection,
+                bus.child()::controlConnection,
                 servers,
                 this::disk,
                 () -> admission().founders(),
                 replicas,
                 clock);
-        this.removal = new ServerRemoval(bus::systemConnection, servers);
+        this.removal = new ServerRemoval(bus.child()::systemConnection, servers);
         this.listen = listen;
         this.peers = peers;
         this.writeStalls = new WriteStallDetector(
-                bus::controlConnection,
+                bus.child()::controlConnection,
                 servers,
                 peers.contains(listen) ? peers.size() : peers.size() + 1,
                 replicas,
                 guard,
                 this::usableBytes,
-                () -> bus.readyFor().orElse(Duration.ZERO),
+                () -> bus.child().readyFor().orElse(Duration.ZERO),
                 child);
     }
 
@@ -195,7 +195,7 @@ public final class ClusterKeeper implements AutoCloseable {
     private ClusterAdmission negotiate(DiskRecord record) {
         JoinNegotiation negotiation =
                 new JoinNegotiation(config.name(), listen, record, peers, config.newCluster(), probes);
-        try (RouteMeeting meeting = bus.meet()) {
+        try (RouteMeeting meeting = bus.child().meet()) {
             ServiceManager.notifyReady(); // the other hosts may not even be set up yet
             return negotiation.await(new RouteMeetingAdapter(meeting), config.bootstrapTimeout());
         }
@@ -267,7 +267,7 @@ public final class ClusterKeeper implements AutoCloseable {
         } catch (BootstrapException e) {
             List<String> reasons = new ArrayList<>(List.of(e.getMessage()));
             guard.suspended().ifPresent(reason -> reasons.add("this node's nats-server is suspended: " + reason));
-            reasons.addAll(bus.clusterTroubles());
+            reasons.addAll(bus.child().clusterTroubles());
             reasons.addAll(heartbeats.problems());
             throw new FatalException(ExitCode.UNAVAILABLE, String.join("; ", reasons), e);
         } catch (StoreUnusableException e) {
@@ -383,7 +383,7 @@ public final class ClusterKeeper implements AutoCloseable {
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
         guard.suspended().ifPresent(reason -> problems.add("this node's nats-server is suspended: " + reason));
-        problems.addAll(bus.clusterTroubles());
+        problems.addAll(bus.child().clusterTroubles());
         problems.addAll(heartbeats.problems());
         problems.addAll(responder.problems());
         problems.addAll(state().degraded());
@@ -392,7 +392,7 @@ public final class ClusterKeeper implements AutoCloseable {
 
     /** Returns the mistakes in the set-up of the cluster, each with what to do. */
     public List<String> troubles() {
-        return Stream.concat(bus.clusterTroubles().stream(), responder.problems().stream())
+        return Stream.concat(bus.child().clusterTroubles().stream(), responder.problems().stream())
                 .toList();
     }
 
@@ -450,19 +450,19 @@ public final class ClusterKeeper implements AutoCloseable {
     private record BusChildControl(NodeBus bus) implements ChildControl {
         @Override
         public void suspend(String reason) {
-            if (!bus.suspend(reason)) {
+            if (!bus.child().suspend(reason)) {
                 log.warn("nats-server was killed for its suspension and has not ended yet");
             }
         }
 
         @Override
         public void resume(String reason) {
-            bus.resume();
+            bus.child().resume();
         }
 
         @Override
         public void restart(String reason) {
-            bus.restart(reason);
+            bus.child().restart(reason);
         }
     }
 

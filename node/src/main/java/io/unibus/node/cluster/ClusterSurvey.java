@@ -17,8 +17,8 @@ public final class ClusterSurvey {
     private final SystemAccountMonitor history;
 
     ClusterSurvey(NodeBus bus) {
-        this.control = new SystemAccountMonitor(bus::systemConnection, NodeBus.CONTROL);
-        this.history = new SystemAccountMonitor(bus::systemConnection, NodeBus.HISTORY);
+        this.control = new SystemAccountMonitor(bus.child()::systemConnection, NodeBus.CONTROL);
+        this.history = new SystemAccountMonitor(bus.child()::systemConnection, NodeBus.HISTORY);
     }
 
     /** Returns the replicas of the buckets on all servers that answer. */

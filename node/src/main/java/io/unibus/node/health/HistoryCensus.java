@@ -136,7 +136,7 @@ public final class HistoryCensus implements AutoCloseable {
 
     private JsonValue page(int offset) throws IOException, InterruptedException {
         byte[] request = JsonWriter.object(json -> json.field("offset", offset));
-        @Nullable Message answer = bus.historyConnection().request("$JS.API.STREAM.LIST", request, PAGE_LIMIT);
+        @Nullable Message answer = bus.child().historyConnection().request("$JS.API.STREAM.LIST", request, PAGE_LIMIT);
         if (answer == null) {
             throw new IOException("nats-server does not answer");
         }

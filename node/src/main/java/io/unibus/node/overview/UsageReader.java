@@ -53,8 +53,10 @@ public final class UsageReader {
      */
     public Optional<HistoryUsage> present(RoomId room) {
         try {
-            StreamInfo stream =
-                    bus.historyConnection().jetStreamManagement(BRIEFLY).getStreamInfo(BusSubjects.historyStream(room));
+            StreamInfo stream = bus.child()
+                    .historyConnection()
+                    .jetStreamManagement(BRIEFLY)
+                    .getStreamInfo(BusSubjects.historyStream(room));
             StreamState state = stream.getStreamState();
             HistoryUsage known = recent(room).orElseGet(() -> reportedBy(stream));
             return Optional.of(new HistoryUsage(

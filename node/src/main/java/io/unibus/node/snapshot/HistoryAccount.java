@@ -38,7 +38,7 @@ public final class HistoryAccount implements ConnectionSource, AutoCloseable {
 
     /** Uses the connection of a bus in this process, and leaves it open. */
     static HistoryAccount of(NodeBus bus) {
-        return new HistoryAccount(bus::historyConnection, () -> {});
+        return new HistoryAccount(bus.child()::historyConnection, () -> {});
     }
 
     /**
@@ -76,7 +76,7 @@ public final class HistoryAccount implements ConnectionSource, AutoCloseable {
     private static HistoryAccount standalone(ScratchDirectory scratch, Function<Path, NodeBus> start) {
         try {
             NodeBus bus = start.apply(scratch.resolve("cluster.key"));
-            return new HistoryAccount(bus::historyConnection, () -> {
+            return new HistoryAccount(bus.child()::historyConnection, () -> {
                 try (scratch) {
                     bus.close();
                 }

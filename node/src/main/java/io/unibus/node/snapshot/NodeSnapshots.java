@@ -62,7 +62,7 @@ public final class NodeSnapshots {
     private <T> T readRecords(Function<SnapshotSource, T> work) {
         if (config.store() == StoreKind.KV) {
             SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
-            return SnapshotStores.readCluster(bus.controlConnection(), work);
+            return SnapshotStores.readCluster(bus.child().controlConnection(), work);
         }
         try (SnapshotSource records = SnapshotStores.ofDatabase(config.dataDir().resolve("unibus.db"))) {
             return work.apply(records);

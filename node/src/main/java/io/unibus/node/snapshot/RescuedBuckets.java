@@ -42,7 +42,7 @@ public final class RescuedBuckets {
                             StandaloneBus.streamsIn(copy, NodeBus.CONTROL).resolve(bucket.stream()));
                 }
                 try (NodeBus bus = StandaloneBus.start(copy, scratch.resolve("cluster.key"))) {
-                    return SnapshotStores.readCluster(bus.controlConnection(), work);
+                    return SnapshotStores.readCluster(bus.child().controlConnection(), work);
                 }
             }
         } catch (IOException e) {

@@ -80,8 +80,8 @@ public final class BusUpgrade implements HttpHandler {
 
     @Override
     public void handleRequest(HttpServerExchange exchange) {
-        Optional<HostPort> address = bus.webSocketAddress();
-        Optional<String> serverId = bus.serverId();
+        Optional<HostPort> address = bus.child().webSocketAddress();
+        Optional<String> serverId = bus.child().serverId();
         if (!origins.admits(exchange)) {
             refuse(exchange, FOREIGN_ORIGIN);
         } else if (address.isEmpty() || serverId.isEmpty()) {

@@ -98,12 +98,12 @@ public final class HttpMetrics {
         GaugeWithCallback.builder()
                 .name("unibus_nats_ready")
                 .help("1 while the nats-server child answers, otherwise 0.")
-                .callback(gauge -> gauge.call(bus.isReady() ? 1 : 0))
+                .callback(gauge -> gauge.call(bus.child().isReady() ? 1 : 0))
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("unibus_nats_restarts")
                 .help("Unplanned restarts of the nats-server child since the node started.")
-                .callback(gauge -> gauge.call(bus.restarts()))
+                .callback(gauge -> gauge.call(bus.child().restarts()))
                 .register(registry);
         gauge(
                 "unibus_bus_websocket_connections",
@@ -275,7 +275,7 @@ public final class HttpMetrics {
 
     public String scrape() {
         registerJvm();
-        server = bus.statistics();
+        server = bus.child().statistics();
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
             PrometheusTextFormatWriter.create().write(text, registry.scrape());

@@ -189,14 +189,14 @@ public final class OperatorRoutes {
     }
 
     private void writeBus(JsonWriter json) {
-        json.field("state", bus.state());
-        json.field("address", bus.clientUrl());
-        json.field("version", bus.serverVersion());
-        json.field("restarts", bus.restarts());
+        json.field("state", bus.child().state());
+        json.field("address", bus.child().clientUrl());
+        json.field("version", bus.child().serverVersion());
+        json.field("restarts", bus.child().restarts());
         bus.peers().ifPresent(peers -> json.field("peers", peers));
         bus.waitingLogins().ifPresent(waiting -> json.field("waiting_logins", waiting));
-        bus.childPid().ifPresent(pid -> json.field("pid", pid));
-        bus.monitoringUrl().ifPresent(url -> json.field("monitoring", url));
+        bus.child().pid().ifPresent(pid -> json.field("pid", pid));
+        bus.child().monitoringUrl().ifPresent(url -> json.field("monitoring", url));
     }
 
     private static void writeTls(NodeTls.Report report, JsonWriter json) {

@@ -98,7 +98,7 @@ public final class ReadinessCheck {
     }
 
     private Report reportOf(Result stored) {
-        String nats = bus.problem().orElse(OK);
+        String nats = bus.child().problem().orElse(OK);
         return new Report(checks(stored.summary(), nats), checks(stored.detail(), nats));
     }
 

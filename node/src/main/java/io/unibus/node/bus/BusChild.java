@@ -1,0 +1,486 @@
+package io.unibus.node.bus;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.nats.client.Connection;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.embeddednats.HostPort;
+import io.unibus.embeddednats.InstalledBinary;
+import io.unibus.embeddednats.LogLine;
+import io.unibus.embeddednats.NatsBinary;
+import io.unibus.embeddednats.NatsServer;
+import io.unibus.embeddednats.NatsServerException;
+import io.unibus.embeddednats.ProbeLogin;
+import io.unibus.embeddednats.ServerConfig;
+import io.unibus.embeddednats.ServerState;
+import io.unibus.embeddednats.StateListener;
+import io.unibus.node.bus.access.EnforcedAccess;
+import io.unibus.node.bus.keys.BusKeys;
+import io.unibus.node.bus.keys.ClusterKey;
+import io.unibus.node.bus.system.AccountTraffic;
+import io.unibus.node.bus.system.ControlConnection;
+import io.unibus.node.bus.system.ServerRequests;
+import io.unibus.node.bus.system.ServerStatistics;
+import io.unibus.node.config.BusAuth;
+import io.unibus.node.config.NodeConfig;
+import io.unibus.node.config.StoreKind;
+import io.unibus.node.config.TlsMode;
+import io.unibus.node.tls.NodeTls;
+import io.unibus.store.errors.StoreUnavailableException;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the nats-server child of this node with its {@link BusAccounts}, and the node's own connections to it. Thread-safe;
+ * started and closed by {@link NodeBus}.
+ */
+public final class BusChild {
+    private static final Logger log = LoggerFactory.getLogger(BusChild.class);
+
+    private static final Duration START_LIMIT = Duration.ofSeconds(30);
+    private static final Duration OWN_LOGIN_LIMIT = Duration.ofSeconds(15);
+    private static final Duration SUSPEND_LIMIT = Duration.ofMillis(500);
+
+    private final NodeConfig config;
+    private final NodeTls tls;
+    private final SecureRandom random;
+    private final StateListener listener;
+    private final ServerRequests servers;
+    private final ChildConfig childConfig;
+    private final ClusterTroubles troubles;
+    /** Present for a single node. */
+    private final Optional<FullStoreRecovery> fullStore;
+
+    private volatile @Nullable Running running;
+
+    @GuardedBy("this")
+    private @Nullable RouteMeeting meeting;
+
+    @GuardedBy("this")
+    private boolean closed;
+
+    BusChild(NodeConfig config, NodeTls tls, SecureRandom random, LongSupplier nanoTime, StateListener listener) {
+        this.servers = new ServerRequests(
+                () -> Optional.ofNullable(running).flatMap(now -> now.system().connection()));
+        this.troubles = new ClusterTroubles(nanoTime);
+        this.fullStore = config.store() == StoreKind.KV
+                ? Optional.empty()
+                : Optional.of(new FullStoreRecovery(config.dataDir().resolve("jetstream"), nanoTime, this::restart));
+        this.config = config;
+        this.tls = tls;
+        this.childConfig = new ChildConfig(config, tls, random);
+        this.random = random;
+        this.listener = listener;
+    }
+
+    private record Running(
+            NatsServer server,
+            String version,
+            ControlConnection control,
+            ControlConnection history,
+            ControlConnection system,
+            ControlConnection grantRequests) {}
+
+    /**
+     * Starts a server without JetStream and without peers, with routes to the other nodes, so that nodes can negotiate
+     * before they join their stores. The caller closes it before {@link #start}.
+     *
+     * @throws FatalException with advice for the operator
+     */
+    public RouteMeeting meet() {
+        ClusterKey key = ClusterKey.loadExisting(config.clusterKey());
+        BusKeys control = BusKeys.user(key, BusAccounts.CONTROL);
+        ServerConfig server = childConfig.forMeeting(key);
+        try {
+            RouteMeeting begun = new RouteMeeting(
+                    NatsServer.builder(
+                                    NatsBinary.bundled()
+                                            .installInto(config.dataDir().resolve("bin")),
+                                    server,
+                                    config.dataDir())
+                            .probeLogin(ProbeLogin.nkey(control.publicKey(), control::signNonce))
+                            .logListener(troubles)
+                            .build(),
+                    control,
+                    this::clusterTroubles);
+            register(begun);
+            begun.open(START_LIMIT, OWN_LOGIN_LIMIT);
+            return begun;
+        } catch (NatsServerException e) {
+            throw StartFailures.of(e);
+        } catch (IOException e) {
+            throw StartFailures.ofLogin(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FatalException(ExitCode.UNAVAILABLE, "interrupted while connecting to nats-server", e);
+        }
+    }
+
+    /**
+     * Starts the child; returns when it is ready and the node is logged in.
+     *
+     * @param serve subscribes on each new connection to the control account; it also gets the key that signs admissions
+     */
+    void start(BiConsumer<Connection, BusKeys> serve, Optional<EnforcedAccess> enforced) {
+        ClusterKey key = config.cluster().isPresent()
+                ? ClusterKey.loadExisting(config.clusterKey())
+                : ClusterKey.loadOrCreate(config.clusterKey(), random);
+        BusKeys sys = BusKeys.user(key, BusAccounts.SYS);
+        BusKeys control = BusKeys.user(key, BusAccounts.CONTROL);
+        BusKeys history = BusKeys.user(key, BusAccounts.HISTORY);
+        BusKeys issuer = BusKeys.admissionIssuer(key);
+        tls.open(hosts -> childConfig.issue(key, hosts));
+        try {
+            InstalledBinary binary =
+                    NatsBinary.bundled().installInto(config.dataDir().resolve("bin"));
+            NatsServer.Builder builder = NatsServer.builder(
+                    binary, childConfig.forService(key, sys, control, history, issuer), config.dataDir());
+            tls.ownTrust().ifPresent(builder::probeTls);
+            NatsServer server = builder.probeLogin(ProbeLogin.nkey(control.publicKey(), control::signNonce))
+                    .listener(this::childChanged)
+                    .logListener(this::childSaid)
+                    .build();
+            Supplier<String> url = () -> urlOf(server);
+            Consumer<Connection> followLogins = system -> enforced.ifPresent(access -> access.follow(system));
+            Consumer<Connection> followRequests = own -> enforced.ifPresent(access -> access.followRequests(own));
+            Runnable catchUp = () -> enforced.ifPresent(EnforcedAccess::catchUp);
+            Running begun = new Running(
+                    server,
+                    binary.version(),
+                    new ControlConnection(url, tls.ownTrust(), control, own -> serve.accept(own, issuer), () -> {}),
+                    new ControlConnection(url, tls.ownTrust(), history, own -> {}, () -> {}),
+                    new ControlConnection(url, tls.ownTrust(), sys, followLogins, catchUp),
+                    new ControlConnection(url, tls.ownTrust(), control, followRequests, () -> {}));
+            register(begun);
+            server.start(START_LIMIT);
+            begun.control().open(OWN_LOGIN_LIMIT);
+            begun.history().open(OWN_LOGIN_LIMIT);
+            if (usesSystemAccount()) {
+                begun.system().open(OWN_LOGIN_LIMIT);
+            }
+            if (enforced.isPresent()) {
+                begun.grantRequests().open(OWN_LOGIN_LIMIT);
+            }
+        } catch (NatsServerException e) {
+            throw StartFailures.of(e);
+        } catch (IOException e) {
+            throw StartFailures.ofLogin(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FatalException(ExitCode.UNAVAILABLE, "interrupted while connecting to nats-server", e);
+        }
+    }
+
+    private void childSaid(LogLine line) {
+        troubles.said(line);
+        fullStore.ifPresent(recovery -> recovery.said(line));
+    }
+
+    /**
+     * Registers what {@link #close} must close, before it is started.
+     *
+     * @throws FatalException when the bus was closed already
+     */
+    private synchronized void register(Running begun) {
+        if (closed) {
+            throw new FatalException(ExitCode.UNAVAILABLE, "the bus was closed while it was being started");
+        }
+        running = begun;
+    }
+
+    /**
+     * Registers the server of {@link #meet}, which {@link #close} must close.
+     *
+     * @throws FatalException when the bus was closed already
+     */
+    private synchronized void register(RouteMeeting begun) {
+        if (closed) {
+            throw new FatalException(ExitCode.UNAVAILABLE, "the bus was closed while it was being started");
+        }
+        meeting = begun;
+    }
+
+    private void childChanged(ServerState state, String reason) {
+        @Nullable Running now = running;
+        if (state == ServerState.READY && now != null) {
+            now.control().ensureLogin();
+            now.history().ensureLogin();
+            now.system().ensureLogin();
+            now.grantRequests().ensureLogin();
+        }
+        listener.changed(state, reason);
+    }
+
+    /** Returns whether the child answers and peers can log in. */
+    public boolean isReady() {
+        return problem().isEmpty();
+    }
+
+    /** Returns what prevents peers from connecting, as a sentence; empty when they can. */
+    public Optional<String> problem() {
+        @Nullable Running now = running;
+        if (now == null || now.server().state() != ServerState.READY) {
+            return Optional.of("nats-server is " + state());
+        }
+        if (!now.server().isAnswering()) {
+            return Optional.of("nats-server does not answer");
+        }
+        return now.control().isConnected() ? Optional.empty() : Optional.of("the node is not logged in to nats-server");
+    }
+
+    /**
+     * Returns the TLS context for connections to the routes of other nodes; empty before the start, and without a
+     * cluster.
+     */
+    public Optional<SSLContext> routeTls() {
+        return childConfig.routeTls();
+    }
+
+    /**
+     * Returns the connection to the account of the replicated store.
+     *
+     * @throws StoreUnavailableException before the first login
+     */
+    public Connection controlConnection() {
+        return connection(started().control());
+    }
+
+    /**
+     * Returns the connection to the account of the rooms' histories.
+     *
+     * @throws StoreUnavailableException before the first login
+     */
+    public Connection historyConnection() {
+        return connection(started().history());
+    }
+
+    /**
+     * Returns the connection to the system account.
+     *
+     * @throws StoreUnavailableException before the first login, and when the configuration of the node does not need
+     *     this account
+     */
+    public Connection systemConnection() {
+        return connection(started().system());
+    }
+
+    private static Connection connection(ControlConnection login) {
+        return login.connection()
+                .orElseThrow(
+                        () -> new StoreUnavailableException("the node is not logged in to its nats-server yet", null));
+    }
+
+    /** Returns the state of the child as a word in lower case. */
+    public String state() {
+        return Optional.ofNullable(running)
+                .map(now -> now.server().state())
+                .orElse(ServerState.STOPPED)
+                .name()
+                .toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the address for peers, as {@code nats://host:port} or {@code tls://host:port}. */
+    public String clientUrl() {
+        return urlOf(started().server());
+    }
+
+    /** Returns the present child's address for WebSocket; empty while there is none. */
+    public Optional<HostPort> webSocketAddress() {
+        return Optional.ofNullable(running).flatMap(now -> now.server().webSocketAddress());
+    }
+
+    public Optional<String> monitoringUrl() {
+        return started().server().monitoringAddress().map(address -> "http://" + address);
+    }
+
+    public String serverVersion() {
+        return started().version();
+    }
+
+    /** Returns the number of unplanned restarts of the child; 0 before the start. */
+    public int restarts() {
+        return Optional.ofNullable(running).map(now -> now.server().restarts()).orElse(0);
+    }
+
+    public OptionalLong pid() {
+        return started().server().pid();
+    }
+
+    private String urlOf(NatsServer server) {
+        return config.tls().busScheme() + "://" + server.clientAddress();
+    }
+
+    private Running started() {
+        @Nullable Running now = running;
+        if (now == null) {
+            throw new IllegalStateException("the bus was not started");
+        }
+        return now;
+    }
+
+    /**
+     * Makes the child present the current certificate to clients, without closing connections. Returns when it does.
+     *
+     * @throws IllegalStateException when that is not possible now; to be called again then
+     */
+    public void takeCertificate() {
+        childConfig.clientTls().ifPresent(started().server()::replaceClientTls);
+        String server = serverId()
+                .filter(id -> answersLogins())
+                .orElseThrow(() -> new IllegalStateException("nats-server is being started"));
+        try {
+            servers.reload(server).get();
+            log.info("the bus uses the new certificate");
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("nats-server did not accept the new certificate: " + e.getCause(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+
+    /**
+     * Returns whether this node can answer the authorization callout. In a reload the server sends one for each
+     * connection.
+     */
+    boolean answersLogins() {
+        @Nullable Running now = running;
+        return now != null && now.control().isConnected();
+    }
+
+    private boolean usesSystemAccount() {
+        return config.store() == StoreKind.KV
+                || config.busAuth() != BusAuth.OFF
+                || config.tls().mode() == TlsMode.FILES;
+    }
+
+    /** Returns mistakes in the configuration of the cluster, of this node or another, as sentences. */
+    public List<String> clusterTroubles() {
+        return troubles.present();
+    }
+
+    /**
+     * Stops the child immediately, and keeps it stopped until {@link #resume}.
+     *
+     * @return whether it has ended for certain
+     */
+    public boolean suspend(String reason) {
+        return started().server().suspend(reason, SUSPEND_LIMIT);
+    }
+
+    public void resume() {
+        started().server().resume();
+    }
+
+    /** Restarts the child gracefully. Does not wait. */
+    public void restart(String reason) {
+        started().server().restart(reason);
+    }
+
+    /** Returns for how long the present child has been ready. */
+    public Optional<Duration> readyFor() {
+        return started().server().readyFor();
+    }
+
+    /** Returns the server id of the present child; empty while there is none. */
+    public Optional<String> serverId() {
+        return Optional.ofNullable(running).flatMap(now -> now.server().serverId());
+    }
+
+    /** Returns what the child has counted; empty when it does not answer within 2 s. */
+    public Optional<ServerStatistics> statistics() {
+        return askChild(servers::statistics);
+    }
+
+    /** Returns the traffic of the peers that use this node; empty when the child does not answer within 2 s. */
+    public Optional<AccountTraffic> peerTraffic() {
+        return askChild(id -> servers.traffic(config.name(), BusAccounts.PEERS));
+    }
+
+    private <T> Optional<T> askChild(Function<String, CompletableFuture<T>> request) {
+        return askableServer()
+                .flatMap(id -> request.apply(id)
+                        .thenApply(Optional::of)
+                        .exceptionally(failure -> Optional.empty())
+                        .join());
+    }
+
+    Optional<String> askableServer() {
+        return serverId().filter(id -> isLoggedInToSystem());
+    }
+
+    /** Logs in to the system account if the start did not, because only statistics need it. */
+    private synchronized boolean isLoggedInToSystem() {
+        @Nullable Running now = running;
+        if (now == null || closed) {
+            return false;
+        }
+        try {
+            if (now.system().connection().isEmpty()) {
+                now.system().open(Duration.ZERO);
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /**
+     * Marks the node as stopping, so that the end of the child is not an error: the service manager may stop the child
+     * before the node's own shutdown sequence does.
+     */
+    public void expectStop() {
+        @Nullable Running now = running;
+        if (now != null) {
+            now.server().expectStop();
+        }
+    }
+
+    private static void close(Running running) {
+        try {
+            running.grantRequests().close();
+            running.system().close();
+            running.history().close();
+            running.control().close();
+        } finally {
+            running.server().close();
+        }
+    }
+
+    ServerRequests servers() {
+        return servers;
+    }
+
+    /** Closes the connections to the child, then stops it. Idempotent; may be called during the start. */
+    void close() {
+        @Nullable RouteMeeting before;
+        synchronized (this) {
+            closed = true;
+            before = meeting;
+        }
+        if (before != null) {
+            before.close();
+        }
+        fullStore.ifPresent(FullStoreRecovery::close);
+        Optional.ofNullable(running).ifPresent(BusChild::close);
+    }
+}
