@@ -46,8 +46,7 @@ final class ChildOutput {
 
     private ChildOutput(InputStream stream, Consumer<LogLine> listener) {
         this.listener = listener;
-        thread = new Thread(() -> drain(stream), "nats-server-output");
-        thread.setDaemon(true);
+        thread = ServerThreads.create("nats-server-output", () -> drain(stream));
     }
 
     /**

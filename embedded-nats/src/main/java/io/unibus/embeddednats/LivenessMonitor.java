@@ -24,7 +24,7 @@ final class LivenessMonitor implements AutoCloseable {
     private final ServerLifecycle lifecycle;
     private final String serverId;
     private final Supplier<ReadinessProbe.Result> query;
-    private final Thread thread = new Thread(this::run, "nats-server-liveness");
+    private final Thread thread = ServerThreads.create("nats-server-liveness", this::run);
     private int failures;
     private volatile boolean closed;
 
@@ -41,7 +41,6 @@ final class LivenessMonitor implements AutoCloseable {
     }
 
     void start() {
-        thread.setDaemon(true);
         thread.start();
     }
 

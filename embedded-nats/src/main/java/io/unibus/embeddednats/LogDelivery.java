@@ -20,7 +20,7 @@ final class LogDelivery implements AutoCloseable {
 
     private final LogListener listener;
     private final BlockingQueue<LogLine> queue = new ArrayBlockingQueue<>(CAPACITY);
-    private final Thread thread = new Thread(this::run, "nats-server-log-listener");
+    private final Thread thread = ServerThreads.create("nats-server-log-listener", this::run);
     private boolean dropping;
 
     LogDelivery(LogListener listener) {
@@ -28,7 +28,6 @@ final class LogDelivery implements AutoCloseable {
     }
 
     void start() {
-        thread.setDaemon(true);
         thread.start();
     }
 

@@ -67,8 +67,7 @@ public final class NatsServer implements AutoCloseable {
         Supervisor work = new Supervisor(settings, lifecycle, tlsFiles);
         work.claimDirectories();
         lifecycle.transitionTo(ServerState.STARTING, "");
-        supervisor = new Thread(work, "nats-server-supervisor");
-        supervisor.setDaemon(true);
+        supervisor = ServerThreads.create("nats-server-supervisor", work);
         supervisor.start();
     }
 

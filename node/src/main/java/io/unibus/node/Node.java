@@ -19,6 +19,7 @@ import io.unibus.node.http.HttpServer;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.User;
+import io.unibus.store.DaemonThreads;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
 import java.time.Clock;
@@ -307,17 +308,14 @@ public final class Node {
 
     private static CompletableFuture<Void> inBackground(String name, Runnable work) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        work.run();
-                        done.complete(null);
-                    } catch (Throwable e) {
-                        done.completeExceptionally(e);
-                    }
-                },
-                name);
-        thread.setDaemon(true);
+        Thread thread = DaemonThreads.create(name, () -> {
+            try {
+                work.run();
+                done.complete(null);
+            } catch (Throwable e) {
+                done.completeExceptionally(e);
+            }
+        });
         thread.start();
         return done;
     }

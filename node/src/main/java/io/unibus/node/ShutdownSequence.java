@@ -1,5 +1,6 @@
 package io.unibus.node;
 
+import io.unibus.store.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -94,17 +95,14 @@ final class ShutdownSequence {
      */
     private static boolean runWithin(Step step) throws InterruptedException, ExecutionException {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        step.action().run();
-                        done.complete(null);
-                    } catch (RuntimeException | Error e) {
-                        done.completeExceptionally(e);
-                    }
-                },
-                "shutdown-" + step.name());
-        thread.setDaemon(true);
+        Thread thread = DaemonThreads.create("shutdown-" + step.name(), () -> {
+            try {
+                step.action().run();
+                done.complete(null);
+            } catch (RuntimeException | Error e) {
+                done.completeExceptionally(e);
+            }
+        });
         thread.start();
         try {
             done.get(step.limit().toMillis(), TimeUnit.MILLISECONDS);

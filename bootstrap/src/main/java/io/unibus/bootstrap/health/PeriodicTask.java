@@ -1,5 +1,6 @@
 package io.unibus.bootstrap.health;
 
+import io.unibus.store.DaemonThreads;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
@@ -34,8 +35,7 @@ public final class PeriodicTask implements AutoCloseable {
         this.what = what;
         this.check = check;
         this.pauseMillis = pauseMillis;
-        this.thread = new Thread(this::run, name);
-        this.thread.setDaemon(true);
+        this.thread = DaemonThreads.create(name, this::run);
     }
 
     public void start() {

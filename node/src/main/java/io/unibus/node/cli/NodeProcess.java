@@ -7,6 +7,7 @@ import io.unibus.cli.terminal.ProcessSignals;
 import io.unibus.cli.terminal.StandardOutput;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
+import io.unibus.store.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -74,13 +75,10 @@ final class NodeProcess {
 
     /** Halts the process after a time limit if it has not ended by then, even if its threads are blocked. */
     private static void haltAfter(Duration limit, AtomicInteger exitCode) {
-        Thread watchdog = new Thread(
-                () -> {
-                    ExitWaits.await(new CountDownLatch(1), limit);
-                    Runtime.getRuntime().halt(exitCode.get());
-                },
-                "shutdown-watchdog");
-        watchdog.setDaemon(true);
+        Thread watchdog = DaemonThreads.create("shutdown-watchdog", () -> {
+            ExitWaits.await(new CountDownLatch(1), limit);
+            Runtime.getRuntime().halt(exitCode.get());
+        });
         watchdog.start();
     }
 

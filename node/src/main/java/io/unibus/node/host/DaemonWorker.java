@@ -1,5 +1,6 @@
 package io.unibus.node.host;
 
+import io.unibus.store.DaemonThreads;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -21,14 +22,7 @@ public final class DaemonWorker extends ScheduledThreadPoolExecutor {
 
     /** Creates a worker. Its thread starts with the first task. */
     public DaemonWorker(String name) {
-        super(
-                1,
-                work -> {
-                    Thread thread = new Thread(work, name);
-                    thread.setDaemon(true);
-                    return thread;
-                },
-                new DiscardPolicy());
+        super(1, DaemonThreads.named(name), new DiscardPolicy());
         this.name = name;
         setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }

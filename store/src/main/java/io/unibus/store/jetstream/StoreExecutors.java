@@ -1,10 +1,10 @@
 package io.unibus.store.jetstream;
 
+import io.unibus.store.DaemonThreads;
 import io.unibus.store.errors.StoreException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -21,8 +21,10 @@ final class StoreExecutors implements Executor, AutoCloseable {
     private static final long GATHER_MILLIS = 200;
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
-    private final ScheduledThreadPoolExecutor delayed = new ScheduledThreadPoolExecutor(1, named("unibus-projector"));
-    private final ScheduledThreadPoolExecutor repeating = new ScheduledThreadPoolExecutor(1, named("unibus-repair"));
+    private final ScheduledThreadPoolExecutor delayed =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("unibus-projector"));
+    private final ScheduledThreadPoolExecutor repeating =
+            new ScheduledThreadPoolExecutor(1, DaemonThreads.named("unibus-repair"));
 
     /** Schedules a task. @throws java.util.concurrent.RejectedExecutionException when the store is closed */
     @Override
@@ -73,13 +75,5 @@ final class StoreExecutors implements Executor, AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private static ThreadFactory named(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.store.kv;
 
+import io.unibus.store.DaemonThreads;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
@@ -103,8 +104,7 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
         this.inspection = inspection;
         this.listener = listener;
         this.heap = heap;
-        this.worker = new Thread(this::runRepairs, "unibus-follower-" + bucket.bucketName());
-        this.worker.setDaemon(true);
+        this.worker = DaemonThreads.create("unibus-follower-" + bucket.bucketName(), this::runRepairs);
     }
 
     /** Starts to follow the bucket; returns at once. */

@@ -1,5 +1,6 @@
 package io.unibus.store.kv;
 
+import io.unibus.store.DaemonThreads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -49,11 +50,8 @@ public final class QuorumReadBarriers implements AutoCloseable {
             LongSupplier nanoTime,
             QuorumReadBarrier.Limits limits,
             String node) {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "unibus-store-timer");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor executor =
+                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("unibus-store-timer"));
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         TaskTimer timer = TaskTimer.on(executor);
         // A writer of their own, so that read barriers never queue behind other writes.

@@ -1,6 +1,7 @@
 package io.unibus.store.sqlite;
 
 import io.unibus.store.AccessListener;
+import io.unibus.store.DaemonThreads;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreMigratedException;
 import java.time.Duration;
@@ -51,8 +52,7 @@ final class DataVersionPoller implements AutoCloseable {
     /** Starts the thread, unless it was started already. */
     synchronized void start() {
         if (thread == null && !closed) {
-            Thread started = new Thread(this::run, "unibus-data-version");
-            started.setDaemon(true);
+            Thread started = DaemonThreads.create("unibus-data-version", this::run);
             started.start();
             thread = started;
         }

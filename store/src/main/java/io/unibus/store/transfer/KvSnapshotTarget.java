@@ -5,6 +5,7 @@ import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.DaemonThreads;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.jetstream.RoomDeletion;
 import io.unibus.store.kv.BatchPut;
@@ -105,11 +106,8 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
      * @param timeout the time limit of a write, and of waiting for a quorum
      */
     public static KvSnapshotTarget open(ConnectionSource connections, Duration timeout) {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "unibus-import-timer");
-            thread.setDaemon(true);
-            return thread;
-        });
+        ScheduledThreadPoolExecutor executor =
+                new ScheduledThreadPoolExecutor(1, DaemonThreads.named("unibus-import-timer"));
         LongSupplier nanoTime = System::nanoTime;
         return new KvSnapshotTarget(
                 new JetStreamWriter(connections, TaskTimer.on(executor), nanoTime, timeout),

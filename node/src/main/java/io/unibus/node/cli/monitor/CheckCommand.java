@@ -15,6 +15,7 @@ import io.unibus.client.internal.token.TokenText;
 import io.unibus.node.cli.monitor.CheckResult.State;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
+import io.unibus.store.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -72,8 +73,7 @@ public final class CheckCommand extends BaseCommand implements Callable<Integer>
 
     private CheckResult checkInTime() {
         FutureTask<CheckResult> check = new FutureTask<>(() -> resultOf(status()));
-        Thread thread = new Thread(check, "check");
-        thread.setDaemon(true);
+        Thread thread = DaemonThreads.create("check", check);
         thread.start();
         try {
             return check.get(timeout.toMillis(), TimeUnit.MILLISECONDS);

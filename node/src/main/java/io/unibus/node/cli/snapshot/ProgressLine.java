@@ -1,6 +1,7 @@
 package io.unibus.node.cli.snapshot;
 
 import io.unibus.cli.terminal.TerminalProbe;
+import io.unibus.store.DaemonThreads;
 import io.unibus.store.snapshot.ProgressListener;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -34,7 +35,7 @@ final class ProgressLine implements ProgressListener {
             0,
             TimeUnit.MILLISECONDS,
             new ArrayBlockingQueue<>(1),
-            ProgressLine::daemon,
+            DaemonThreads.named("progress"),
             new ThreadPoolExecutor.DiscardOldestPolicy());
 
     private final PrintWriter terminal;
@@ -87,12 +88,6 @@ final class ProgressLine implements ProgressListener {
         } catch (ExecutionException | TimeoutException e) {
             // The terminal is gone or accepts nothing: the work goes on.
         }
-    }
-
-    private static Thread daemon(Runnable task) {
-        Thread thread = new Thread(task, "progress");
-        thread.setDaemon(true);
-        return thread;
     }
 
     private static String line(Step step, long done, long total, Duration took) {
