@@ -356,12 +356,6 @@ public final class InMemoryBuckets {
         }
 
         @Override
-        public Optional<Confirmation> latest() {
-            CompletableFuture<Confirmation> asked = boundedStale();
-            return asked.isDone() && !asked.isCompletedExceptionally() ? Optional.of(asked.join()) : Optional.empty();
-        }
-
-        @Override
         public CompletableFuture<Confirmation> linearizable() {
             if (cutOff.getAsBoolean()) {
                 return unconfirmed();

@@ -7,7 +7,6 @@ import io.unibus.store.kv.ReadBarrier;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -24,11 +23,6 @@ final class ViewRefresherTest {
 
         @Override
         public CompletableFuture<Confirmation> boundedStale() {
-            throw new AssertionError("an old confirmation shows no gap");
-        }
-
-        @Override
-        public Optional<Confirmation> latest() {
             throw new AssertionError("an old confirmation shows no gap");
         }
 
