@@ -248,15 +248,15 @@ class BusUpgradeIT {
         start(HttpLimits.DEFAULT, new SpliceBudget(2, 2));
         RawWebSocket before = loggedIn();
 
-        parts.bus.suspend("by a test");
+        parts.bus.child().suspend("by a test");
         before.awaitEnd();
         before.close();
         for (int i = 0; i < 3; i++) {
             assertThat(open().answer()).contains(" 503 ", "does not answer");
         }
-        parts.bus.resume();
+        parts.bus.child().resume();
 
-        await(parts.bus::isReady);
+        await(parts.bus.child()::isReady);
         assertThat(loggedIn().say("SUB news 1")).isEqualTo("PONG");
     }
 
