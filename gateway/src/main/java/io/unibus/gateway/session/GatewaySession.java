@@ -114,7 +114,9 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             case WORKER -> gateway.workers();
             case OWN_THREAD -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
-            case REGISTRY -> gateway.queues().forKey(new QueueKey(Operation.Place.REGISTRY, "registry", params.requiredText("room")));
+            case REGISTRY ->
+                gateway.queues()
+                        .forKey(new QueueKey(Operation.Place.REGISTRY, "registry", params.requiredText("room")));
         };
         Runnable release = gateway.limits().admit(bytes, operation.kind() == OpenRequest.Kind.STREAM);
         Executor cleaner = operation.place() == Operation.Place.REGISTRY ? place : gateway.threads();
