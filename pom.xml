@@ -27,6 +27,7 @@
     <module>mcp</module>
     <module>cli</module>
     <module>node</module>
+    <module>testing</module>
     <module>peer-tests</module>
     <module>packaging</module>
     <module>cluster-tests</module>

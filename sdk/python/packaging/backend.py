@@ -12,6 +12,7 @@ VERSION = "0.3.0"
 _ROOT = Path(__file__).resolve().parent.parent
 _NAME = f"unibus-{VERSION}"
 _WHEEL = b"Wheel-Version: 1.0\nGenerator: unibus\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
+_ENTRY_POINTS = b"[pytest11]\nunibus = unibus.testing._pytest\n"
 _METADATA = f"""\
 Metadata-Version: 2.4
 Name: unibus
@@ -60,7 +61,7 @@ def _metadata() -> bytes:
 
 def _write_wheel(directory: str, package: dict[str, bytes]) -> str:
     info = f"{_NAME}.dist-info"
-    files = package | {f"{info}/METADATA": _metadata(), f"{info}/WHEEL": _WHEEL}
+    files = package | {f"{info}/METADATA": _metadata(), f"{info}/WHEEL": _WHEEL, f"{info}/entry_points.txt": _ENTRY_POINTS}
     files[f"{info}/licenses/LICENSE"] = (_ROOT / "LICENSE").read_bytes()
     record = "".join(f"{path},sha256={_digest(data)},{len(data)}\n" for path, data in files.items())
     files[f"{info}/RECORD"] = f"{record}{info}/RECORD,,\n".encode()

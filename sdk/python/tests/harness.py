@@ -16,6 +16,7 @@ from typing import Any, TypeVar
 
 import unibus
 from tests import ROOT
+from unibus.testing import TestBus
 
 LAUNCHER = Path(os.environ.get("SDK_TEST_UNIBUS", ROOT / "../../bin/unibus")).absolute()
 PATIENCE = 60
@@ -23,6 +24,7 @@ PATIENCE = 60
 _T = TypeVar("_T")
 _Test = TypeVar("_Test", bound=unittest.TestCase)
 
+_bus = TestBus()
 _cleanup = contextlib.ExitStack()
 atexit.register(_cleanup.close)
 HOME = Path(_cleanup.enter_context(tempfile.TemporaryDirectory(prefix="unibus-python-")))
@@ -58,35 +60,20 @@ async def eventually(condition: Callable[[], object]) -> None:
         await asyncio.sleep(0.01)
 
 
-def _command(*arguments: str, stdin: str = "") -> str:
-    return subprocess.run(
-        [LAUNCHER, *arguments], input=stdin, stdout=subprocess.PIPE, text=True, timeout=PATIENCE, check=True, cwd=HOME
-    ).stdout
-
-
-def _connect(profile: str) -> unibus.Bus:
+def _connect(name: str) -> unibus.Bus:
     async def connect() -> unibus.Bus:
-        return await unibus.connect(profile)
+        return await _bus.connect(name)
 
     bus = run(connect())
-    _cleanup.callback(lambda: run(bus.aclose()))
+    atexit.register(lambda: run(bus.aclose()))  # runs before the node stops
     return bus
 
 
 @functools.cache
 def people() -> tuple[unibus.Bus, unibus.Bus]:
-    """Returns Alice, an admin, and Bob, who has the default profile."""
-    command = [str(LAUNCHER), "node", "--bus-auth=enforce", "--http=127.0.0.1:0", "--nats=127.0.0.1:0"]
-    log = HOME / "node.log"
-    with log.open("w") as errors:
-        node = _cleanup.enter_context(subprocess.Popen(command, stdout=subprocess.PIPE, stderr=errors, text=True, cwd=HOME))
-    _cleanup.callback(node.terminate)
-    assert node.stdout
-    assert node.stdout.readline().startswith("node ready"), log.read_text()
-    _command("join", "--profile=alice", stdin=_command("invite", "--name=alice", "--admin"))
-    alice = _connect("alice")
-    _command("join", stdin=run(alice.create_invitation_string("bob")).string or "")
-    return alice, _connect("default")
+    """Returns Alice, an admin, and Bob, whose profile programs use by default."""
+    os.environ["UNIBUS_PROFILE"] = _bus.profile("bob")
+    return _connect("admin"), _connect("bob")
 
 
 class Test(unittest.TestCase):

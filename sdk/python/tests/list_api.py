@@ -49,15 +49,18 @@ def class_facts(name: str, owner: type) -> Facts:
     if dataclasses.is_dataclass(owner):
         for position, field in enumerate(dataclasses.fields(owner), 1):
             yield name, f"has {field.name}: {field.type}"
+            if "__dataclass_fields__" not in vars(owner):  # a subclass with a constructor of its own
+                continue
             if not field.kw_only:
                 yield name, f"takes {field.name} at {position}"
             if field.default is not dataclasses.MISSING:
                 yield name, f"default {field.name} = {field.default!r}"
             elif field.default_factory is dataclasses.MISSING:
                 yield name, f"must pass {field.name}"
+    # Programs construct values, exceptions and what tests need. They get all other objects from connect().
+    is_constructed = issubclass(owner, Exception) or name.startswith("unibus.testing.")
     for key, member in inspect.getmembers(owner):
-        # Programs construct values and exceptions. They get all other objects from connect().
-        if key.startswith("_") and key not in PROTOCOLS and not (key == "__init__" and issubclass(owner, Exception)):
+        if key.startswith("_") and key not in PROTOCOLS and not (key == "__init__" and is_constructed):
             continue
         if isinstance(member, property) and member.fget:
             yield name, f"has {key}: {inspect.signature(member.fget).return_annotation}"

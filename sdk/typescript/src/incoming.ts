@@ -160,7 +160,7 @@ export class IncomingStream {
   }
 }
 
-async function readWhole(parts: AsyncIterable<Content>): Promise<Uint8Array> {
+export async function readWhole(parts: AsyncIterable<Content>): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let length = 0;
   for await (const { data } of parts) {
@@ -181,6 +181,6 @@ function nameOf(error: unknown): string {
   return error instanceof Error ? error.name : typeof error;
 }
 
-function isAsyncIterable(value: unknown): value is AsyncIterable<Body> {
+export function isAsyncIterable(value: unknown): value is AsyncIterable<Body> {
   return isObject(value) && Symbol.asyncIterator in value;
 }

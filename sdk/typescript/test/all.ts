@@ -4,3 +4,4 @@ import './calls.js';
 import './rooms.js';
 import './lifetime.js';
 import './examples.js';
+import './testing.js';

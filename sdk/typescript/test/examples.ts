@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { env, find, isGone, lastGateway, lineOf, packageRoot, sharedRoom, stop, test, until } from './fixture.js';
+import { env, find, isGone, lastGateway, lineOf, packageRoot, sharedRoom, stop, test, testBus, until } from './fixture.js';
 
 const built = (name: string) => join(packageRoot, `build/examples/${name}.js`);
 const read = (path: string) => readFile(join(packageRoot, path), 'utf8');
@@ -25,7 +25,9 @@ test('ask gets its answer, and Ctrl-C ends program and gateway without a word', 
   await lineOf(answer, /^ready$/);
   const gateway = await lastGateway();
 
-  const { stdout } = await promisify(execFile)(process.execPath, [built('ask')], { env: { ...env, UNIBUS_PROFILE: 'bob' } });
+  const { stdout } = await promisify(execFile)(process.execPath, [built('ask')], {
+    env: { ...env, UNIBUS_PROFILE: await testBus.profile('bob') },
+  });
   assert.equal(stdout, 'You asked: What broke the build? ');
 
   let words = '';

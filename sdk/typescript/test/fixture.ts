@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,20 +8,19 @@ import { createInterface } from 'node:readline';
 import { after, before, test as nodeTest, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { type Bus, type ConnectOptions, type CreateRoomOptions, connect, type Room, type Stream } from 'unibus';
+import { TestBus } from 'unibus/testing';
 
 export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
 export const directory = await mkdtemp(join(tmpdir(), 'unibus-ts-'));
 const launcher = resolve(process.env.SDK_TEST_UNIBUS ?? join(packageRoot, '../../bin/unibus'));
 
 /** Has Alice's profile as the default, and a `unibus` on the PATH that notes its process id. */
-export const env = {
+export const env: NodeJS.ProcessEnv = {
   ...process.env,
   PATH: `${directory}${delimiter}${process.env.PATH}`,
   XDG_CONFIG_HOME: join(directory, 'config'),
   XDG_STATE_HOME: join(directory, 'state'),
-  UNIBUS_PROFILE: undefined,
   UNIBUS_IDENTITY: undefined,
   UNIBUS_URL: undefined,
   LAUNCHER: launcher,
@@ -31,26 +30,22 @@ export let alice: Bus;
 export let bob: Bus;
 /** The errors that Alice's handlers have reported. */
 export const reported: unknown[] = [];
-let node: ChildProcess | undefined;
+export const testBus = new TestBus({ executable: launcher });
 
 before(
   async () => {
     await script('unibus', 'echo $$ >"$0.pid"; exec "$LAUNCHER" "$@"');
-    const options = ['--http=127.0.0.1:0', '--nats=127.0.0.1:0', '--bus-auth=enforce'];
-    node = spawn(launcher, ['node', ...options], { cwd: directory, env, stdio: ['ignore', 'pipe', 'pipe'] });
-    await lineOf(node, /^node ready/);
-    await shell('unibus invite --name alice --admin | unibus join');
-    alice = await open({ onError: (error) => reported.push(error) });
-    const { string } = await alice.createInvitationString('bob');
-    await shell('unibus join --profile bob "$1"', string);
-    bob = await open({ profile: 'bob' });
+    env.UNIBUS_PROFILE = await testBus.profile('admin');
+    [alice, bob] = await Promise.all([
+      testBus.connect('admin', { env, log() {}, onError: (error) => reported.push(error) }),
+      testBus.connect('bob', { env, log() {} }),
+    ]);
   },
   { timeout: 600_000 }, // the launcher may have to build the jar
 );
 
 after(async () => {
-  await Promise.all([alice?.close(), bob?.close()]);
-  if (node) await stop(node, 'SIGTERM');
+  await testBus.close();
   await rm(directory, { recursive: true });
 });
 
@@ -72,10 +67,6 @@ export async function sharedRoom(subject: string, options?: CreateRoomOptions): 
 export async function script(name: string, text: string): Promise<string> {
   await writeFile(join(directory, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   return join(directory, name);
-}
-
-async function shell(command: string, ...args: string[]): Promise<void> {
-  await promisify(execFile)('sh', ['-c', command, 'sh', ...args], { cwd: directory, env });
 }
 
 /** Waits for a line of standard output, and fails with standard error if it never comes. */

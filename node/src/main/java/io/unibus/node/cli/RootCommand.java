@@ -59,6 +59,7 @@ import io.unibus.store.snapshot.SnapshotException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -149,7 +150,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
      * describe the others, and get all.
      */
     static CommandLine commandLineFor(String... args) {
-        List<Class<?>> named = COMMANDS.stream()
+        List<Class<?>> named = Stream.concat(COMMANDS.stream(), Stream.of(TestNodeCommand.class))
                 .filter(command -> args.length > 0 && nameOf(command).equals(args[0]))
                 .filter(command -> command != HelpCommand.class && command != CompletionCommand.class)
                 .toList();

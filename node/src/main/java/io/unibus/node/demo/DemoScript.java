@@ -14,6 +14,7 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.VerifiedChain;
 import io.unibus.node.host.ScratchDirectory;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.UserRole;
 import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.SealedFrame;
@@ -129,7 +130,7 @@ public final class DemoScript {
     private ThrowawayNode startNode(ScratchDirectory scratch, GhostProxy evil, List<DemoPeer> users) {
         screen.step("A node starts on this computer. It admits only users on its allowlist.");
         ThrowawayNode node = closeLater(ThrowawayNode.in(scratch.resolve("node"), evil.authority()));
-        users.forEach(user -> node.addUser(user.identity(), user.handle()));
+        users.forEach(user -> node.addUser(user.identity(), user.handle(), UserRole.MEMBER));
         node.start();
         screen.say("The node listens at " + node.http() + ", its bus at " + node.bus() + ".");
         users.forEach(user -> screen.row(user.name(), user.endpoint().nkey()));

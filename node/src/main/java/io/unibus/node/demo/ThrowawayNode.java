@@ -39,27 +39,38 @@ final class ThrowawayNode implements AutoCloseable {
      * @param otherName another name by which clients may reach it, as behind a proxy
      */
     static ThrowawayNode in(Path dataDir, String otherName) {
+        return in(dataDir, otherName, 0, 0);
+    }
+
+    private static ThrowawayNode in(Path dataDir, String otherName, int httpPort, int natsPort) {
         NodeConfig config = NodeConfigLoader.load(OptionValues.resolve(
                 Map.of(
-                        NodeOption.DATA_DIR, dataDir.toString(),
-                        NodeOption.NAME, "demo",
-                        NodeOption.HTTP, "127.0.0.1:0",
-                        NodeOption.HTTP_NAMES, otherName,
-                        NodeOption.NATS, "127.0.0.1:0",
-                        NodeOption.BUS_AUTH, "enforce",
-                        NodeOption.OP_TIMEOUT, OP_TIMEOUT.toSeconds() + "s"),
+                        NodeOption.DATA_DIR,
+                        dataDir.toString(),
+                        NodeOption.NAME,
+                        "demo",
+                        NodeOption.HTTP,
+                        "127.0.0.1:" + httpPort,
+                        NodeOption.HTTP_NAMES,
+                        otherName,
+                        NodeOption.NATS,
+                        "127.0.0.1:" + natsPort,
+                        NodeOption.BUS_AUTH,
+                        "enforce",
+                        NodeOption.OP_TIMEOUT,
+                        OP_TIMEOUT.toSeconds() + "s"),
                 Map.of()));
         return new ThrowawayNode(new Node(config), dataDir);
     }
 
     /** Adds a user to the allowlist, as a command on the host does; works whether or not the node runs. */
-    void addUser(Identity identity, String handle) {
+    void addUser(Identity identity, String handle, UserRole role) {
         try (DataDirectory directory = DataDirectory.open(dataDir);
                 Store store = NodeStore.open(directory.path(), OP_TIMEOUT)) {
             store.addUser(User.active(
                     identity.endpoint(),
                     new Handle(handle),
-                    UserRole.MEMBER,
+                    role,
                     Clock.systemUTC().instant().truncatedTo(ChronoUnit.MILLIS)));
         }
     }
@@ -67,6 +78,14 @@ final class ThrowawayNode implements AutoCloseable {
     /** Starts the node. Returns when it serves requests. */
     void start() {
         node.start();
+    }
+
+    /** Stops the node, and returns one with its data and ports that is not yet started and has no other name. */
+    ThrowawayNode replace() {
+        ThrowawayNode next =
+                in(dataDir, "localhost", http().getPort(), URI.create(bus()).getPort());
+        close();
+        return next;
     }
 
     URI http() {
@@ -81,7 +100,7 @@ final class ThrowawayNode implements AutoCloseable {
     private DataDirectory.RunningNode announcement() {
         return DataDirectory.findRunning(dataDir)
                 .orElseThrow(() -> new FatalException(
-                        ExitCode.UNAVAILABLE, "the node of the demo has ended: run it again, or start `unibus node`"));
+                        ExitCode.UNAVAILABLE, "the temporary node has ended: try again, or start `unibus node`"));
     }
 
     @Override

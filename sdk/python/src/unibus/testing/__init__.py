@@ -1,0 +1,6 @@
+"""Tests of bots: `TestBus` gives them a real node, and the fakes run a handler without one. pytest gets the fixture ``unibus_bus``."""
+
+from ._bus import TestBus
+from ._fakes import FakeCall, FakeJob
+
+__all__ = ["FakeCall", "FakeJob", "TestBus"]

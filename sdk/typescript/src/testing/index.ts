@@ -1,0 +1,4 @@
+/// <reference lib="es2022" preserve="true" />
+/// <reference lib="esnext.disposable" preserve="true" />
+export { TestBus } from './bus.js';
+export { FakeCall, FakeJob } from './fakes.js';

@@ -1,0 +1,49 @@
+package io.unibus.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.call.IncomingCall;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Runs the Java examples of the manual. */
+final class EchoBotIT {
+    @RegisterExtension
+    final TestBus bus = new TestBus();
+
+    @Test
+    void echoes() {
+        List<BusRoom> room = bus.room("team.chat", "alice", "bot");
+        room.get(1).serve("echo", Bot::echo);
+        assertEquals("hi", room.get(0).request("echo", "hi").text());
+    }
+
+    @Test
+    void echoesWithoutANode() throws Exception {
+        assertEquals("hi", new FakeCall("hi").run(Bot::echo).text());
+    }
+
+    @Test
+    void manualShowsOnlyThisCode() throws IOException {
+        String source = Files.readString(Path.of("src/test/java/io/unibus/testing/EchoBotIT.java"))
+                .indent(-4);
+        String page = Files.readString(Path.of("../docs/testing-bots.md"));
+
+        assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(source).contains(block.group(1)));
+    }
+
+    private static final class Bot {
+        static void echo(IncomingCall call) {
+            call.reply(call.text());
+        }
+    }
+}
