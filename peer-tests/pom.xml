@@ -19,6 +19,12 @@
   <dependencies>
     <dependency>
       <groupId>io.unibus</groupId>
+      <artifactId>unibus-testing</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
       <artifactId>unibus-node</artifactId>
       <scope>test</scope>
     </dependency>

@@ -6,6 +6,7 @@ import io.unibus.client.ApiList;
 import io.unibus.client.UnibusClient;
 import io.unibus.embeddednats.NatsServer;
 import io.unibus.protocol.Endpoint;
+import io.unibus.testing.TestBus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ final class JavaApiTest {
     private static List<Class<?>> libraryTypes() throws Exception {
         List<Class<?>> types = new ArrayList<>(ApiScanner.typesBeside(UnibusClient.class));
         types.addAll(ApiScanner.typesBeside(NatsServer.class));
+        types.addAll(ApiScanner.typesBeside(TestBus.class));
         return types;
     }
 }

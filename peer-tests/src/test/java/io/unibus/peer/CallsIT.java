@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientListener;
-import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.CallHandler;
@@ -19,24 +18,20 @@ import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.call.ServiceInfo;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.node.TestNode;
-import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
-import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.testing.TestBus;
 import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
@@ -44,70 +39,45 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests calls and presence between real clients, on a node that lets only those in who are on its allowlist. */
 @Timeout(60)
 final class CallsIT {
-    private static final SecureRandom random = new SecureRandom();
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    private static TestNode node;
+    @RegisterExtension
+    final TestBus bus = new TestBus();
 
-    private final List<UnibusClient> clients = new ArrayList<>();
     private final BlockingQueue<Throwable> handlerFailures = new LinkedBlockingQueue<>();
-    private final Identity alice = user("alice");
-    private final Identity bob = user("bob");
+    private final UnibusClient alice = connect("alice");
+    private UnibusClient bob;
     private BusRoom caller;
     private BusRoom worker;
 
-    @BeforeAll
-    static void start(@TempDir Path dataDir) {
-        node = TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "enforce"));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     @BeforeEach
     void makeRoom() {
-        caller = connect(alice).createRoom();
-        caller.invite(bob.endpoint(), "Bob");
-        worker = connect(bob).room(caller.id());
+        caller = alice.createRoom();
+        caller.invite(endpoint("bob"), "Bob");
+        bob = connect("bob");
+        worker = bob.room(caller.id());
     }
 
-    @AfterEach
-    void close() {
-        clients.forEach(UnibusClient::close);
+    private Endpoint endpoint(String name) {
+        return bus.profile(name).identity().endpoint();
     }
 
-    private static Identity user(String name) {
-        Identity identity = Identity.generate(random);
-        node.addUser(identity, name + Long.toUnsignedString(random.nextLong(), 36), UserRole.MEMBER);
-        return identity;
-    }
-
-    private UnibusClient connect(Identity identity) {
-        UnibusClient client = UnibusClient.builder(node.http())
-                .identity(identity)
-                .stateless()
-                .listener(new ClientListener() {
-                    @Override
-                    public void onHandlerFailed(RoomId room, Throwable failure) {
-                        handlerFailures.add(failure);
-                    }
-                })
-                .connect();
-        clients.add(client);
-        return client;
+    private UnibusClient connect(String name) {
+        ClientListener listener = new ClientListener() {
+            @Override
+            public void onHandlerFailed(RoomId room, Throwable failure) {
+                handlerFailures.add(failure);
+            }
+        };
+        return bus.connect(name, client -> client.stateless().listener(listener));
     }
 
     private static void assertFails(String code, CallException.Ran ran, Runnable call) {
@@ -150,9 +120,9 @@ final class CallsIT {
         CallReply reply = caller.request(
                 CallRequest.to("who").text("grüß").header("TraceParent", "00-1").timeout(Duration.ofMinutes(5)));
 
-        assertThat(reply.text()).isEqualTo(alice.endpoint() + " {traceparent=00-1} grüß 5");
+        assertThat(reply.text()).isEqualTo(endpoint("alice") + " {traceparent=00-1} grüß 5");
         assertThat(reply.type()).isEqualTo(MessageType.TEXT);
-        assertThat(reply.worker().endpoint()).isEqualTo(bob.endpoint());
+        assertThat(reply.worker().endpoint()).isEqualTo(endpoint("bob"));
         assertThat(reply.worker().name()).contains(new MemberName("Bob"));
     }
 
@@ -211,7 +181,7 @@ final class CallsIT {
             throw new AssertionError("secret");
         });
         worker.serve("nested", call -> worker.request("closed", ""));
-        worker.serve(ServiceOffer.named("closed").allow(user("carol").endpoint()), call -> {});
+        worker.serve(ServiceOffer.named("closed").allow(endpoint("carol")), call -> {});
 
         assertFails("not-found", CallException.Ran.YES, () -> caller.request("own", ""));
         assertThatExceptionOfType(CallException.class)
@@ -223,7 +193,7 @@ final class CallsIT {
         assertFails(
                 CallException.NO_WORKER,
                 CallException.Ran.NO,
-                () -> caller.request(CallRequest.to("own").from(alice.endpoint())));
+                () -> caller.request(CallRequest.to("own").from(endpoint("alice"))));
     }
 
     @Test
@@ -243,7 +213,7 @@ final class CallsIT {
 
         OutgoingCall removed = worker.stream("wait", "");
         assertThat(removed.next()).isPresent();
-        assertThat(caller.remove(bob.endpoint())).isEmpty();
+        assertThat(caller.remove(endpoint("bob"))).isEmpty();
         assertThat(next(ends)).isEqualTo(CallException.REMOVED);
         assertFails(CallException.REMOVED, CallException.Ran.UNKNOWN, removed::next);
         assertThat(handlerFailures).isEmpty();
@@ -254,8 +224,8 @@ final class CallsIT {
         BlockingQueue<String> ends = new LinkedBlockingQueue<>();
         ServiceOffer single = ServiceOffer.named("wait").concurrency(1);
         worker.serve(single, blocking(ends));
-        connect(bob).room(caller.id()).serve(single, blocking(ends));
-        UnibusClient other = connect(alice);
+        connect("bob").room(caller.id()).serve(single, blocking(ends));
+        UnibusClient other = connect("alice");
         OutgoingCall first = other.room(caller.id()).stream("wait", "");
         assertThat(first.next()).isPresent();
 
@@ -275,7 +245,7 @@ final class CallsIT {
         worker.serve(ServiceOffer.named("wait").concurrency(1), blocking(new LinkedBlockingQueue<>()));
         try (OutgoingCall occupying = worker.stream("wait", "")) {
             assertThat(occupying.next()).isPresent();
-            connect(bob).room(caller.id()).serve("wait", call -> call.reply("free"));
+            connect("bob").room(caller.id()).serve("wait", call -> call.reply("free"));
             for (int i = 0; i < 30; i++) {
                 assertThat(caller.request(CallRequest.to("wait")).text()).isEqualTo("free");
             }
@@ -325,7 +295,7 @@ final class CallsIT {
         OutgoingCall call = caller.stream("slow", "");
         assertThat(call.next()).isPresent();
 
-        CompletableFuture<Void> closing = CompletableFuture.runAsync(clients.get(1)::close);
+        CompletableFuture<Void> closing = CompletableFuture.runAsync(bob::close);
         assertThat(next(events).kind()).isEqualTo(PresenceEvent.Kind.WENT);
         gone.countDown();
         assertThat(call.text()).isEqualTo("done");
@@ -334,7 +304,7 @@ final class CallsIT {
 
     @Test
     void roomWithoutEncryptionRefusesAndSaysWhy() {
-        BusRoom plain = clients.get(0).createRoom(Optional.empty(), new RoomPolicy(false));
+        BusRoom plain = alice.createRoom(Optional.empty(), new RoomPolicy(false));
         List<Runnable> uses = List.of(() -> plain.serve("a", call -> {}), () -> plain.request("a", ""), plain::present);
         uses.forEach(use -> assertThatExceptionOfType(ProblemException.class)
                 .isThrownBy(use::run)

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientListener;
-import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceHandle;
@@ -17,18 +16,14 @@ import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
-import io.unibus.node.TestNode;
-import io.unibus.node.config.NodeOption;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
-import io.unibus.protocol.UserRole;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
-import java.nio.file.Path;
-import java.security.SecureRandom;
+import io.unibus.testing.TestBus;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,69 +31,40 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests jobs between real clients, on a node that lets only those in who are on its allowlist. */
 @Timeout(60)
 final class JobsIT {
-    private static final SecureRandom random = new SecureRandom();
     private static final Duration SOON = Duration.ofSeconds(20);
     private static final HistoryPolicy HISTORY = new HistoryPolicy(Duration.ofHours(1), 16L << 20);
 
-    @SuppressWarnings("NullAway.Init")
-    private static TestNode node;
+    @RegisterExtension
+    final TestBus bus = new TestBus();
 
-    private final List<UnibusClient> clients = new ArrayList<>();
     private final BlockingQueue<Throwable> handlerFailures = new LinkedBlockingQueue<>();
-    private final Identity alice = user("alice");
-    private final Identity bob = user("bob");
-    private final UnibusClient submitter = connect(alice);
+    private final UnibusClient submitter = connect("alice");
     private final BusRoom room = submitter.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(HISTORY));
 
-    @BeforeAll
-    static void start(@TempDir Path dataDir) {
-        node = TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "enforce"));
+    private Endpoint endpoint(String name) {
+        return bus.profile(name).identity().endpoint();
     }
 
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
-    @AfterEach
-    void close() {
-        clients.forEach(UnibusClient::close);
-    }
-
-    private static Identity user(String name) {
-        Identity identity = Identity.generate(random);
-        node.addUser(identity, name + Long.toUnsignedString(random.nextLong(), 36), UserRole.MEMBER);
-        return identity;
-    }
-
-    private UnibusClient connect(Identity identity) {
-        UnibusClient client = UnibusClient.builder(node.http())
-                .identity(identity)
-                .stateless()
-                .listener(new ClientListener() {
-                    @Override
-                    public void onHandlerFailed(RoomId failedIn, Throwable failure) {
-                        handlerFailures.add(failure);
-                    }
-                })
-                .connect();
-        clients.add(client);
-        return client;
+    private UnibusClient connect(String name) {
+        ClientListener listener = new ClientListener() {
+            @Override
+            public void onHandlerFailed(RoomId failedIn, Throwable failure) {
+                handlerFailures.add(failure);
+            }
+        };
+        return bus.connect(name, client -> client.stateless().listener(listener));
     }
 
     private JobQueue inviteBob() {
-        room.invite(bob.endpoint(), "Bob");
-        return connect(bob).room(room.id()).jobs();
+        room.invite(endpoint("bob"), "Bob");
+        return connect("bob").room(room.id()).jobs();
     }
 
     private static void assertFails(JobHandle job, String code, String text) {
@@ -115,15 +81,15 @@ final class JobsIT {
         room.publish("no record").join();
         room.publish(new MessageType("unibus/claim"), new byte[] {1}).join();
         submitter.close();
-        BusRoom again = connect(alice).room(room.id());
-        again.invite(bob.endpoint(), "Bob");
+        BusRoom again = connect("alice").room(room.id());
+        again.invite(endpoint("bob"), "Bob");
 
         ServiceHandle service =
-                connect(bob).room(room.id()).jobs().work("greet", job -> job.reply("hello " + job.text()));
+                connect("bob").room(room.id()).jobs().work("greet", job -> job.reply("hello " + job.text()));
         JobResult result = again.jobs().submit(request).await(SOON);
 
         assertThat(result.text()).isEqualTo("hello world");
-        assertThat(result.worker()).isEqualTo(bob.endpoint());
+        assertThat(result.worker()).isEqualTo(endpoint("bob"));
         assertThat(service.awaitIdle(SOON)).isTrue();
         assertThat(again.jobs().list())
                 .extracting(JobInfo::id, JobInfo::state, JobInfo::attempts, JobInfo::workerName)
@@ -166,7 +132,7 @@ final class JobsIT {
     void aWorkerLeavesTheJobsOfThoseWhomItDoesNotAllow() {
         JobQueue bobs = inviteBob();
         JobHandle refused = room.jobs().submit("own", "");
-        bobs.work(ServiceOffer.named("own").allow(bob.endpoint()), job -> {});
+        bobs.work(ServiceOffer.named("own").allow(endpoint("bob")), job -> {});
 
         assertThat(bobs.submit("own", "").await(SOON).text()).isEmpty();
         assertThat(bobs.find(refused.id()).orElseThrow().info().state()).isEqualTo(JobInfo.State.WAITING);
@@ -174,9 +140,9 @@ final class JobsIT {
 
     @Test
     void aMemberThatReturnsDoesNotTakeAJobForOpenThatEndedWithoutIt() {
-        room.invite(bob.endpoint());
+        room.invite(endpoint("bob"));
         JobHandle job = room.jobs().submit("work", "");
-        room.remove(bob.endpoint());
+        room.remove(endpoint("bob"));
         room.jobs().work("work", any -> {});
         assertThat(job.await(SOON).attempt()).isEqualTo(1);
         room.rekey();

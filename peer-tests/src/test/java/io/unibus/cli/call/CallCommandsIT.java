@@ -16,7 +16,6 @@ import io.unibus.node.cli.CommandRun;
 import io.unibus.protocol.JsonObject;
 import java.io.BufferedReader;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
@@ -28,7 +27,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,8 +38,8 @@ final class CallCommandsIT {
     private static ServiceScene scene;
 
     @BeforeAll
-    static void start(@TempDir Path directory) {
-        scene = new ServiceScene(directory);
+    static void start() {
+        scene = new ServiceScene();
     }
 
     @AfterAll

@@ -67,8 +67,8 @@ final class ServiceBackendsIT {
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
     @BeforeAll
-    static void start(@TempDir Path directory) {
-        scene = new ServiceScene(directory);
+    static void start() {
+        scene = new ServiceScene();
     }
 
     @AfterAll

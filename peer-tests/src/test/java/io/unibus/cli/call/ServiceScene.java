@@ -11,6 +11,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.testing.TestBus;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,11 +19,14 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** A node with the room {@code team} of Alice and Bob, a client of each, and their commands. Closing it ends all of them. */
 public final class ServiceScene implements AutoCloseable {
@@ -31,28 +35,40 @@ public final class ServiceScene implements AutoCloseable {
     public final BusRoom alice;
     public final BusRoom bob;
 
-    private final Path directory;
-    private final TestNode node;
-    private final List<UnibusClient> clients = new ArrayList<>();
-    private final List<Process> processes = new ArrayList<>();
+    private final UnaryOperator<String> optionsOfPerson;
+    private final Deque<Runnable> cleanups = new ArrayDeque<>();
 
+    /** Creates the scene on the node that all tests share. */
+    public ServiceScene() {
+        TestBus bus = new TestBus();
+        cleanups.push(bus::close);
+        List<BusRoom> room = bus.room("team", "Alice", "Bob");
+        alice = room.get(0);
+        bob = room.get(1);
+        Map<String, Path> profiles = Map.of(
+                "alice", bus.profile("Alice").file(), "bob", bus.profile("Bob").file());
+        optionsOfPerson = person -> "--profile " + profiles.get(person);
+    }
+
+    /** Creates the scene on an open node of its own, for a test that needs the node's {@code data} or the seed files. */
     public ServiceScene(Path directory) {
-        this.directory = directory;
-        this.node = TestNode.start(directory.resolve("data"), Map.of());
-        UnibusClient owner = connect("alice");
-        UnibusClient guest = connect("bob");
+        TestNode node = TestNode.start(directory.resolve("data"), Map.of());
+        cleanups.push(node::close);
+        UnibusClient owner = connect(node, directory.resolve("alice.seed"));
+        UnibusClient guest = connect(node, directory.resolve("bob.seed"));
         RoomPolicy policy = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20));
         alice = owner.createRoom(Optional.of(new Subject("team")), policy, Optional.of(new MemberName("Alice")));
         alice.invite(guest.endpoint(), "Bob");
         bob = guest.room(alice.id());
+        optionsOfPerson = person -> "--url " + node.http() + " --identity " + directory.resolve(person + ".seed");
     }
 
-    private UnibusClient connect(String person) {
+    private UnibusClient connect(TestNode node, Path seed) {
         UnibusClient client = UnibusClient.builder(node.http())
-                .identity(Identity.create(directory.resolve(person + ".seed")))
+                .identity(Identity.create(seed))
                 .stateless()
                 .connect();
-        clients.add(client);
+        cleanups.push(client::close);
         return client;
     }
 
@@ -75,7 +91,7 @@ public final class ServiceScene implements AutoCloseable {
         command.addAll(words(person, words));
         command.addAll(List.of(more));
         Process process = new ProcessBuilder(command).start();
-        processes.add(process);
+        cleanups.push(process::destroyForcibly);
         return process;
     }
 
@@ -87,8 +103,7 @@ public final class ServiceScene implements AutoCloseable {
     }
 
     private List<String> words(String person, String command) {
-        return List.of(
-                (command + " --url " + node.http() + " --identity " + directory.resolve(person + ".seed")).split(" +"));
+        return List.of((command + " " + optionsOfPerson.apply(person)).split(" +"));
     }
 
     public static int exitCode(Process process) throws InterruptedException {
@@ -120,8 +135,6 @@ public final class ServiceScene implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.forEach(Process::destroyForcibly);
-        clients.forEach(UnibusClient::close);
-        node.close();
+        cleanups.forEach(Runnable::run);
     }
 }
