@@ -92,6 +92,22 @@ final class CallPromisesTest {
         return events;
     }
 
+    @ParameterizedTest
+    @CsvSource({"work, 14, bob, 14", "other, 14, no-worker, 14", "other, 0, no-worker, 1", "other, 60, no-worker, 30"})
+    void searchForAWorkerWaitsForAnUploadBeforeIt(String service, int uploadSeconds, String expected, int seconds) {
+        serve(bob, Duration.ZERO);
+        time.pass(ofSeconds(1)); // Alice does not listen yet, so she misses the announcement
+        assertThat(outcome(alice.in(room).requestAsync(CallRequest.to("other"))))
+                .isEqualTo(CallException.NO_WORKER);
+        long begin = time.nanos();
+        alice.network.uploadEndsAt = begin + ofSeconds(uploadSeconds).toNanos();
+
+        assertThat(outcome(alice.in(room).requestAsync(CallRequest.to(service))))
+                .isEqualTo(expected);
+        assertThat(since(begin))
+                .isBetween(ofSeconds(seconds), ofSeconds(seconds).plusMillis(600));
+    }
+
     @Test
     void callToADeadWorkerIsLostAfterThirtySecondsAndNotRepeated() {
         serve(bob, ofSeconds(100));

@@ -133,6 +133,7 @@ final class SimulatedBus {
 
         private void toServer(Runnable arrival) {
             if (isOpen && !isCut) {
+                up.lastArrival = Math.max(up.lastArrival, network.uploadEndsAt);
                 up.carry(network.longestDelay, () -> {
                     if (links.contains(this)) {
                         arrival.run();

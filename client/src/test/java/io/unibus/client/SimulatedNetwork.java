@@ -21,6 +21,9 @@ final class SimulatedNetwork {
 
     Duration longestDelay = Duration.ofMillis(3);
 
+    /** The simulated time until which a large upload holds back all that the peer sends to the bus. */
+    long uploadEndsAt;
+
     /** The answer to each request that would change something; empty while the node makes changes. */
     Optional<FakeRoutes.Answer> refusalOfChanges = Optional.empty();
 

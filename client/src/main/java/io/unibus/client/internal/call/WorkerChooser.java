@@ -1,6 +1,7 @@
 package io.unibus.client.internal.call;
 
 import io.unibus.client.CallException;
+import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.presence.InstanceRoster;
 import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,7 @@ final class WorkerChooser {
     private final PresenceAnnouncer announcer;
     private final LocalInstances instances;
     private final BooleanSupplier canAsk;
+    private final RoundTrips roundTrips;
     private final BooleanSupplier isVerifying;
     private final Map<CallerSide, Search> searches = new LinkedHashMap<>();
     /** For each service that was asked for and had a worker, the time by which all had answered. */
@@ -42,25 +45,28 @@ final class WorkerChooser {
     private static final class Search {
         final long givesUpAt;
         long endsAt = PresenceClock.NEVER;
+        /** The time from which it waits for the proof that its question has reached the server; never, once it has that. */
+        long confirmsAt = PresenceClock.NEVER;
 
         Search(long givesUpAt) {
             this.givesUpAt = givesUpAt;
         }
     }
 
-    /** @param canAsk returns whether announcements go out now */
+    /** @param link returns the link on which announcements go out now */
     WorkerChooser(
             PresenceClock clock,
             InstanceRoster roster,
             PresenceAnnouncer announcer,
             LocalInstances instances,
-            BooleanSupplier canAsk,
+            Supplier<Optional<BusLink>> link,
             BooleanSupplier isVerifying) {
         this.clock = clock;
         this.roster = roster;
         this.announcer = announcer;
         this.instances = instances;
-        this.canAsk = canAsk;
+        this.canAsk = () -> link.get().isPresent();
+        this.roundTrips = new RoundTrips(clock, link);
         this.isVerifying = isVerifying;
     }
 
@@ -143,15 +149,22 @@ final class WorkerChooser {
     private void look(CallerSide call, Search search, long now) {
         if (!canAsk.getAsBoolean()) {
             search.endsAt = call.wasBusy() ? search.endsAt : PresenceClock.NEVER;
+            search.confirmsAt = PresenceClock.NEVER;
         } else if (search.endsAt == PresenceClock.NEVER) {
             search.endsAt = clock.after(ANSWER_TIME);
+            search.confirmsAt = now + QUESTION_PAUSE;
+        } else if (clock.isDue(search.confirmsAt, now) && roundTrips.confirm(search.confirmsAt)) {
+            search.endsAt = Math.max(search.endsAt, clock.after(ANSWER_TIME.dividedBy(2)));
+            search.confirmsAt = PresenceClock.NEVER;
         }
+        boolean isHeldUp = search.confirmsAt <= now;
         if (clock.isDue(Math.min(call.deadline, search.givesUpAt), now)) {
-            call.abort(call.withoutWorker(canAsk.getAsBoolean()));
+            call.abort(call.withoutWorker(canAsk.getAsBoolean() && !isHeldUp));
         } else if (assign(call)) {
             searches.remove(call);
             answeredAt.putIfAbsent(call.request().service(), Math.min(search.endsAt, clock.after(ANSWER_TIME)));
-        } else if (clock.isDue(search.endsAt, now)
+        } else if (!isHeldUp
+                && clock.isDue(search.endsAt, now)
                 && (!isVerifying.getAsBoolean() || now - search.endsAt > VERIFICATION_TIME)) {
             if (call.seeksOn(now)) {
                 search.endsAt = PresenceClock.NEVER;
