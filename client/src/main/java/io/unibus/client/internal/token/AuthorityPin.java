@@ -51,7 +51,7 @@ public record AuthorityPin(String sha256, Optional<X509Certificate> certificate)
      * @throws UnreachableException when no server answers
      */
     public boolean vouchesForAny(List<URI> urls) {
-        if (!urls.stream().allMatch(BusAddress::isTls)) {
+        if (!urls.stream().allMatch(url -> "https".equals(url.getScheme()))) {
             return false;
         }
         try {
