@@ -97,6 +97,7 @@
                   <includes>
                     <include>org.slf4j:slf4j-api</include>
                     <include>org.jspecify:jspecify</include>
+                    <include>com.google.errorprone:error_prone_annotations:*:*:provided</include>
                   </includes>
                 </bannedDependencies>
               </rules>

@@ -1,6 +1,6 @@
 package io.unibus.node;
 
-import io.unibus.store.DaemonThreads;
+import io.unibus.store.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -51,6 +51,7 @@ class LayersTest {
                 .resideInAnyPackage(
                         "io.unibus.store.kv",
                         "io.unibus.store.errors",
+                        "io.unibus.store.thread",
                         "java..",
                         "io.nats..",
                         "org.slf4j..",
@@ -77,7 +78,7 @@ class LayersTest {
                             null,
                             List.of("-proc:none", "-nowarn"),
                             null,
-                            manager.getJavaFileObjectsFromPaths(sourcesOf("kv", "errors")))
+                            manager.getJavaFileObjectsFromPaths(sourcesOf("kv", "errors", "thread")))
                     .call();
             assertThat(compiled).as(problems.toString()).isTrue();
         }

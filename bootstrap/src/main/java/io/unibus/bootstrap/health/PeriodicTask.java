@@ -1,6 +1,6 @@
 package io.unibus.bootstrap.health;
 
-import io.unibus.store.DaemonThreads;
+import io.unibus.store.thread.DaemonThreads;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 

@@ -7,7 +7,7 @@ import io.unibus.cli.terminal.ProcessSignals;
 import io.unibus.cli.terminal.StandardOutput;
 import io.unibus.node.Node;
 import io.unibus.node.NodeLogging;
-import io.unibus.store.DaemonThreads;
+import io.unibus.store.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;

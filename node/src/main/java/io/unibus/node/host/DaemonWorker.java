@@ -1,6 +1,6 @@
 package io.unibus.node.host;
 
-import io.unibus.store.DaemonThreads;
+import io.unibus.store.thread.DaemonThreads;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;

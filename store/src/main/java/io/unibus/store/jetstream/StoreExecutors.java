@@ -1,7 +1,7 @@
 package io.unibus.store.jetstream;
 
-import io.unibus.store.DaemonThreads;
 import io.unibus.store.errors.StoreException;
+import io.unibus.store.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;

@@ -1,9 +1,9 @@
 package io.unibus.store.kv;
 
-import io.unibus.store.DaemonThreads;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.store.thread.DaemonThreads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.unibus.store.kv;
 
-import io.unibus.store.DaemonThreads;
+import io.unibus.store.thread.DaemonThreads;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;

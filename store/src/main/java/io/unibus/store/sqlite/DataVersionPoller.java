@@ -1,9 +1,9 @@
 package io.unibus.store.sqlite;
 
 import io.unibus.store.AccessListener;
-import io.unibus.store.DaemonThreads;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreMigratedException;
+import io.unibus.store.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

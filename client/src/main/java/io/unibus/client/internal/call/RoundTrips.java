@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /**
  * Finds out, without blocking, whether the server has received what was sent up to some time. On a slow network, a question can
- * wait for many seconds behind a large message. Makes one round trip at a time. Guarded by the {@link PresenceClock}.
+ * wait for many seconds behind a large message. Makes one round trip at a time. Guarded by the room's {@code CallLock}.
  */
 final class RoundTrips {
     private final PresenceClock clock;
@@ -23,6 +23,7 @@ final class RoundTrips {
 
     /** Returns whether a round trip that began at or after a past time is complete. If not, begins one, whose success causes a tick. */
     boolean confirm(long time) {
+        assert clock.lock().isHeld();
         if (confirmedUntil < time && !isUnderWay) {
             link.get().ifPresent(current -> {
                 isUnderWay = true;
@@ -35,7 +36,7 @@ final class RoundTrips {
     private void make(BusLink current) {
         long begin = clock.now();
         boolean isAnswered = current.flush();
-        synchronized (clock) {
+        synchronized (clock.lock()) {
             isUnderWay = false;
             if (isAnswered) {
                 confirmedUntil = begin;

@@ -15,7 +15,7 @@ import io.unibus.client.internal.token.TokenText;
 import io.unibus.node.cli.monitor.CheckResult.State;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
-import io.unibus.store.DaemonThreads;
+import io.unibus.store.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -1,8 +1,8 @@
 package io.unibus.node.cli.snapshot;
 
 import io.unibus.cli.terminal.TerminalProbe;
-import io.unibus.store.DaemonThreads;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.thread.DaemonThreads;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;

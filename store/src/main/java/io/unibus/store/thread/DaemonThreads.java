@@ -1,4 +1,4 @@
-package io.unibus.store;
+package io.unibus.store.thread;
 
 import java.util.concurrent.ThreadFactory;
 
