@@ -80,7 +80,7 @@ final class RequestDispatcher implements HttpHandler {
     @Override
     public void handleRequest(HttpServerExchange exchange) {
         ClockReading begin = ClockReading.now(nanoTime, wallClock);
-        Optional<RouteMatcher.Match> match = table.find(pathAsSent(exchange));
+        Optional<RouteMatcher.Match> match = table.find(RouteRequest.pathAsSent(exchange));
         count(exchange, match.map(RouteMatcher.Match::template).orElse("none"), begin);
         if (match.isEmpty()) {
             AnswerSender.send(exchange, NO_SUCH_ROUTE.answer(), limits);
@@ -117,19 +117,6 @@ final class RequestDispatcher implements HttpHandler {
                 bodies,
                 body -> answer(exchange, route, new RouteRequest(exchange, parameters, body), begin),
                 problem -> AnswerSender.send(exchange, problem.answer(), limits));
-    }
-
-    /**
-     * Returns the path with its escapes and parameters. To Undertow {@code /status;x} and
-     * {@code /st%61tus} are {@code /status}, and to a proxy that guards that path they are not.
-     */
-    private static String pathAsSent(HttpServerExchange exchange) {
-        String sent = exchange.getRequestURI();
-        if (!exchange.isHostIncludedInRequestURI()) {
-            return sent;
-        }
-        int path = sent.indexOf('/', sent.indexOf("//") + 2);
-        return path < 0 ? "/" : sent.substring(path);
     }
 
     private static boolean hasContentCoding(HttpServerExchange exchange) {

@@ -156,9 +156,22 @@ public final class RouteRequest {
                 exchange.getRequestMethod().toString(),
                 exchange.getRequestScheme(),
                 host(),
-                exchange.getRequestURI(),
+                pathAsSent(exchange),
                 exchange.getQueryString(),
                 body.length == 0 ? Optional.empty() : header(ContentDigest.FIELD));
+    }
+
+    /**
+     * Returns the path with its escapes and parameters. To Undertow {@code /status;x} and
+     * {@code /st%61tus} are {@code /status}, and to a proxy that guards that path they are not.
+     */
+    public static String pathAsSent(HttpServerExchange exchange) {
+        String sent = exchange.getRequestURI();
+        if (!exchange.isHostIncludedInRequestURI()) {
+            return sent;
+        }
+        int path = sent.indexOf('/', sent.indexOf("//") + 2);
+        return path < 0 ? "/" : sent.substring(path);
     }
 
     private String host() {
