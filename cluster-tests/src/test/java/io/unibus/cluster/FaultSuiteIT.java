@@ -64,7 +64,7 @@ final class FaultSuiteIT {
             workload.awaitWrites(cluster.others(victim), when);
         });
         workload.history().add(fault);
-workload.awaitWrites(cluster.nodes(), "after " + kind);
+        workload.awaitWrites(cluster.nodes(), "after " + kind);
         System.out.printf(
                 "FaultSuiteIT: %s all work went on after %d ms; the round took %d ms%n",
                 when,

@@ -1,7 +1,5 @@
 package io.unibus.node;
 
-import java.util.List;
-import org.junit.jupiter.params.ParameterizedTest;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
@@ -23,12 +21,14 @@ import io.nats.client.Options;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 @Tag("thorough")
 class ArchitectureTest {
@@ -66,8 +66,8 @@ class ArchitectureTest {
     }
 
     @ParameterizedTest
-@FieldSource("SOURCES")
-void packagesAreSmall(Path sources) throws IOException {
+    @FieldSource("SOURCES")
+    void packagesAreSmall(Path sources) throws IOException {
         try (Stream<Path> files = Files.walk(sources)) {
             Map<Path, Long> sizes = files.filter(Files::isRegularFile).collect(groupingBy(Path::getParent, counting()));
             assertThat(sizes)
@@ -82,7 +82,8 @@ void packagesAreSmall(Path sources) throws IOException {
         @Override
         public SliceIdentifier getIdentifierOf(JavaClass type) {
             String outermost = type.getName().replaceFirst("\\$.*", "");
-            boolean isWritten = SOURCES.stream().anyMatch(root -> Files.exists(root.resolve(outermost.replace('.', '/') + ".java")));
+            boolean isWritten = SOURCES.stream()
+                    .anyMatch(root -> Files.exists(root.resolve(outermost.replace('.', '/') + ".java")));
             return isWritten ? SliceIdentifier.of(outermost) : SliceIdentifier.ignore();
         }
 
@@ -160,8 +161,10 @@ void packagesAreSmall(Path sources) throws IOException {
         noClasses()
                 .that(resideInAPackage("io.unibus.node..").and(resideOutsideOfPackage("io.unibus.node.cli..")))
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.unibus.cli..").and(resideOutsideOfPackage("io.unibus.cli.(program|trust|value)")))
-                .because("it shares with them only exit codes, the version, and how certificates and typed values are read")
+                .dependOnClassesThat(resideInAPackage("io.unibus.cli..")
+                        .and(resideOutsideOfPackage("io.unibus.cli.(program|trust|value)")))
+                .because(
+                        "it shares with them only exit codes, the version, and how certificates and typed values are read")
                 .check(unibus);
     }
 
@@ -171,7 +174,8 @@ void packagesAreSmall(Path sources) throws IOException {
                 .that()
                 .resideInAPackage("io.unibus.(node|cli)..")
                 .should()
-                .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..").and(resideOutsideOfPackage("io.unibus.client.internal.(http|invitation|state|text|token)")))
+                .dependOnClassesThat(resideInAPackage("io.unibus.client.internal..")
+                        .and(resideOutsideOfPackage("io.unibus.client.internal.(http|invitation|state|text|token)")))
                 .because("they read the same files and invitations, but use the bus as any program does")
                 .check(unibus);
     }
@@ -239,7 +243,8 @@ void packagesAreSmall(Path sources) throws IOException {
     void onlyTheNodeReachesForStoreImplementations() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.unibus.node", "io.unibus.node.storage", "io.unibus.node.snapshot", "io.unibus.store..")
+                .resideOutsideOfPackages(
+                        "io.unibus.node", "io.unibus.node.storage", "io.unibus.node.snapshot", "io.unibus.store..")
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.unibus.store.sqlite")

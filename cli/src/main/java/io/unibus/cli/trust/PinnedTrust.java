@@ -1,12 +1,12 @@
 package io.unibus.cli.trust;
 
-import java.util.HexFormat;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.Set;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;

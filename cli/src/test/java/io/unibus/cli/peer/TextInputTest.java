@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.unibus.gateway.json.LineStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PipedInputStream;
@@ -44,7 +45,7 @@ final class TextInputTest {
                 PipedInputStream pipe = new PipedInputStream(writer)) {
             writer.write("\n".getBytes(charset));
 
-            assertThat(new LineReader(TextInput.open(pipe), 9).next()).isPresent();
+            assertThat(new LineStream(TextInput.open(pipe)).nextLine()).isTrue();
         }
     }
 
