@@ -1,5 +1,5 @@
 /** The identifiers, records and signed formats that peers and nodes of unibus share. */
-@SuppressWarnings("requires-automatic") // structured-fields has no module descriptor
+@SuppressWarnings({"requires-automatic", "module"}) // structured-fields has no descriptor; the client is built later
 module io.unibus.protocol {
     requires com.fasterxml.jackson.core;
     requires org.bouncycastle.lts.prov;
@@ -11,4 +11,6 @@ module io.unibus.protocol {
     exports io.unibus.protocol.frame;
     exports io.unibus.protocol.invitation;
     exports io.unibus.protocol.message;
+    exports io.unibus.protocol.digest to
+            io.unibus.client;
 }

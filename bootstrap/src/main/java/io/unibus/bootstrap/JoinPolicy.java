@@ -1,8 +1,7 @@
 package io.unibus.bootstrap;
 
+import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -249,12 +248,8 @@ final class JoinPolicy {
 
     /** Computes the id of a new cluster from the ids of its founders' disks, so that all founders get the same id. */
     private static String idOf(Set<String> founders) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256")
-                    .digest(String.join(" ", new TreeSet<>(founders)).getBytes(StandardCharsets.US_ASCII));
-            return HexFormat.of().formatHex(digest, 0, ID_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        byte[] digest =
+                Sha256Digest.of(String.join(" ", new TreeSet<>(founders)).getBytes(StandardCharsets.US_ASCII));
+        return HexFormat.of().formatHex(digest, 0, ID_BYTES);
     }
 }

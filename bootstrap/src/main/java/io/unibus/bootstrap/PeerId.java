@@ -1,8 +1,7 @@
 package io.unibus.bootstrap;
 
+import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * Computes the ids by which servers know each other in their Raft groups. Servers that were restarted while another one was away
@@ -23,16 +22,12 @@ public final class PeerId {
         if (name.startsWith(PREFIX)) {
             return name.substring(PREFIX.length());
         }
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-            StringBuilder id = new StringBuilder();
-            for (int i = 0; i < LENGTH; i++) {
-                id.append(DIGITS.charAt((digest[i] & 0xff) % DIGITS.length()));
-            }
-            return id.toString();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+        byte[] digest = Sha256Digest.of(name.getBytes(StandardCharsets.UTF_8));
+        StringBuilder id = new StringBuilder();
+        for (int i = 0; i < LENGTH; i++) {
+            id.append(DIGITS.charAt((digest[i] & 0xff) % DIGITS.length()));
         }
+        return id.toString();
     }
 
     /** Returns the name that a server gave for another one, or the id in its place when it knows no name. */

@@ -1,8 +1,7 @@
 package io.unibus.protocol;
 
+import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import org.greenbytes.http.sfv.ByteSequenceItem;
 import org.greenbytes.http.sfv.ListElement;
@@ -20,7 +19,7 @@ public final class ContentDigest {
 
     /** Returns the value of the field for a body. */
     public static String of(byte[] body) {
-        return ALGORITHM + "=" + ByteSequenceItem.valueOf(sha256(body)).serialize();
+        return ALGORITHM + "=" + ByteSequenceItem.valueOf(Sha256Digest.of(body)).serialize();
     }
 
     /**
@@ -37,16 +36,8 @@ public final class ContentDigest {
                     "content-digest", "it is no dictionary of structured fields (RFC 9651): " + e.getMessage());
         }
         if (digests.get(ALGORITHM) instanceof ByteSequenceItem digest) {
-            return ByteBuffer.wrap(sha256(body)).equals(digest.get());
+            return ByteBuffer.wrap(Sha256Digest.of(body)).equals(digest.get());
         }
         throw new MalformedException("content-digest", "it must hold a digest in " + ALGORITHM + " (RFC 9530)");
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime has no SHA-256", e);
-        }
     }
 }

@@ -1,12 +1,14 @@
 package io.unibus.cli.call;
 
 import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.job.JobInfo;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.chain.MemberName;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -27,7 +29,12 @@ final class JobListCommand extends BusRoomCommand {
     protected void run(Identity identity, ControlPlaneClient client) {
         inRoom(identity, notices(), (bus, room) -> {
             List<JobInfo> jobs = room.jobs().list();
-            json.print(out(), jobs, JobListCommand::write, () -> print(jobs));
+            if (json.isSet()) {
+                Json views = Json.array(jobs.stream().map(JsonViews::job).toList());
+                out().println(PrintableText.ofJson(views.toBytes()));
+            } else {
+                print(jobs);
+            }
         });
     }
 
@@ -57,20 +64,5 @@ final class JobListCommand extends BusRoomCommand {
 
     private static String state(JobInfo job) {
         return job.state().name().toLowerCase(Locale.ROOT);
-    }
-
-    private static void write(JobInfo job, JsonWriter json) {
-        json.field("id", job.id());
-        json.field("service", job.service());
-        job.key().ifPresent(key -> json.field("key", key));
-        json.field("state", state(job));
-        job.error().ifPresent(code -> json.field("error", code));
-        json.field("attempts", job.attempts());
-        json.field("max_attempts", job.maxAttempts());
-        json.field("submitted_at", job.submitted().toString());
-        json.field("submitter", job.submitter().nkey());
-        job.submitterName().ifPresent(name -> json.field("submitter_name", name.value()));
-        job.worker().ifPresent(worker -> json.field("worker", worker.nkey()));
-        job.workerName().ifPresent(name -> json.field("worker_name", name.value()));
     }
 }

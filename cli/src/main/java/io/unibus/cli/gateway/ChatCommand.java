@@ -1,6 +1,5 @@
 package io.unibus.cli.gateway;
 
-import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.options.PeerOptions;
 import io.unibus.cli.peer.RekeyOption;
 import io.unibus.cli.program.Version;
@@ -12,13 +11,11 @@ import io.unibus.gateway.chat.ChatServer;
 import io.unibus.gateway.chat.EventJournal;
 import io.unibus.gateway.loopback.LoopbackAddress;
 import io.unibus.gateway.loopback.LoopbackServer;
-import java.io.PrintWriter;
 import java.time.InstantSource;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code unibus chat}: serves the room page to a browser on this machine. */
@@ -31,18 +28,9 @@ import picocli.CommandLine.Parameters;
                     + " a node, and holds no key of yours."
         },
         footer = {"", "Examples:", "  unibus chat", "  unibus chat team.chat --no-browser --http 127.0.0.1:8422"})
-public final class ChatCommand extends BaseCommand {
+public final class ChatCommand extends PageCommand {
     @Parameters(arity = "0..1", paramLabel = "ROOM", description = "The room to show first: its subject or its id.")
     private @Nullable String room;
-
-    @Option(
-            names = "--http",
-            paramLabel = "HOST:PORT",
-            description = "Serve on this loopback address. Default: a free port of 127.0.0.1.")
-    private String http = "127.0.0.1:0";
-
-    @Option(names = "--no-browser", description = "Only print the link.")
-    private boolean noBrowser;
 
     @Mixin
     private final PeerOptions options = new PeerOptions();
@@ -74,15 +62,5 @@ public final class ChatCommand extends BaseCommand {
 
     private UnibusClient connect(ClientListener listener) {
         return rekeys.applyTo(options.resolve().bus()).listener(listener).connect();
-    }
-
-    private void announce(String link) {
-        out().println(link);
-        out().flush();
-        boolean isOpened = !noBrowser && DesktopBrowser.open(link);
-        PrintWriter err = spec.commandLine().getErr();
-        err.println((isOpened ? "Opening this link in your browser" : "Open this link in a browser")
-                + "; it works once. Ctrl-C ends the chat.");
-        err.flush();
     }
 }

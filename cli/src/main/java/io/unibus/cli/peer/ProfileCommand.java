@@ -8,6 +8,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TableWidth;
 import io.unibus.cli.terminal.TextTable;
+import io.unibus.cli.trust.PinnedTrust;
 import io.unibus.client.IdentityException;
 import io.unibus.client.Profile;
 import io.unibus.client.StateDirectoryException;
@@ -18,8 +19,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -194,12 +193,8 @@ public final class ProfileCommand extends BaseCommand {
 
     /** Returns the digest as {@code unibus ca} prints it. */
     private static String fingerprint(X509Certificate certificate) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded());
-            return HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a certificate that was read can be encoded", e);
-        }
+        byte[] digest = HexFormat.of().parseHex(PinnedTrust.fingerprint(certificate));
+        return HexFormat.ofDelimiter(":").withUpperCase().formatHex(digest);
     }
 
     private static void tell(CommandLine command, String message) {

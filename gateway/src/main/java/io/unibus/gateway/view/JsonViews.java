@@ -142,13 +142,13 @@ public final class JsonViews {
                 .with("service", job.service())
                 .withOptional("key", job.key())
                 .with("state", word(job.state()))
+                .withOptional("error", job.error())
                 .with("attempts", job.attempts())
                 .with("max_attempts", job.maxAttempts())
                 .with("submitted_at", job.submitted().toString())
                 .with("submitter", job.submitter().nkey())
                 .withOptional("submitter_name", job.submitterName().map(MemberName::value))
                 .withOptional("worker", job.worker().map(Endpoint::nkey))
-                .withOptional("worker_name", job.workerName().map(MemberName::value))
-                .withOptional("error", job.error());
+                .withOptional("worker_name", job.workerName().map(MemberName::value));
     }
 }

@@ -68,9 +68,7 @@ public final class BusChild {
     private final Optional<FullStoreRecovery> fullStore;
 
     private volatile @Nullable Running running;
-
-    @GuardedBy("this")
-    private @Nullable RouteMeeting meeting;
+    private volatile @Nullable RouteMeeting meeting;
 
     @GuardedBy("this")
     private boolean closed;
@@ -108,27 +106,14 @@ public final class BusChild {
         BusKeys control = BusKeys.user(key, BusAccounts.CONTROL);
         ServerConfig server = childConfig.forMeeting(key);
         try {
-            RouteMeeting begun = new RouteMeeting(
-                    NatsServer.builder(
-                                    NatsBinary.bundled()
-                                            .installInto(config.dataDir().resolve("bin")),
-                                    server,
-                                    config.dataDir())
-                            .probeLogin(ProbeLogin.nkey(control.publicKey(), control::signNonce))
-                            .logListener(troubles)
-                            .build(),
-                    control,
-                    this::clusterTroubles);
-            register(begun);
+            NatsServer temporary =
+                    builder(server, control).logListener(troubles).build();
+            RouteMeeting begun = new RouteMeeting(temporary, control, this::clusterTroubles);
+            register(() -> meeting = begun);
             begun.open(START_LIMIT, OWN_LOGIN_LIMIT);
             return begun;
-        } catch (NatsServerException e) {
+        } catch (NatsServerException | IOException | InterruptedException e) {
             throw StartFailures.of(e);
-        } catch (IOException e) {
-            throw StartFailures.ofLogin(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FatalException(ExitCode.UNAVAILABLE, "interrupted while connecting to nats-server", e);
         }
     }
 
@@ -147,13 +132,9 @@ public final class BusChild {
         BusKeys issuer = BusKeys.admissionIssuer(key);
         tls.open(hosts -> childConfig.issue(key, hosts));
         try {
-            InstalledBinary binary =
-                    NatsBinary.bundled().installInto(config.dataDir().resolve("bin"));
-            NatsServer.Builder builder = NatsServer.builder(
-                    binary, childConfig.forService(key, sys, control, history, issuer), config.dataDir());
+            NatsServer.Builder builder = builder(childConfig.forService(key, sys, control, history, issuer), control);
             tls.ownTrust().ifPresent(builder::probeTls);
-            NatsServer server = builder.probeLogin(ProbeLogin.nkey(control.publicKey(), control::signNonce))
-                    .listener(this::childChanged)
+            NatsServer server = builder.listener(this::childChanged)
                     .logListener(this::childSaid)
                     .build();
             Supplier<String> url = () -> urlOf(server);
@@ -162,12 +143,12 @@ public final class BusChild {
             Runnable catchUp = () -> enforced.ifPresent(EnforcedAccess::catchUp);
             Running begun = new Running(
                     server,
-                    binary.version(),
+                    NatsBinary.bundled().version(),
                     new ControlConnection(url, tls.ownTrust(), control, own -> serve.accept(own, issuer), () -> {}),
                     new ControlConnection(url, tls.ownTrust(), history, own -> {}, () -> {}),
                     new ControlConnection(url, tls.ownTrust(), sys, followLogins, catchUp),
                     new ControlConnection(url, tls.ownTrust(), control, followRequests, () -> {}));
-            register(begun);
+            register(() -> running = begun);
             server.start(START_LIMIT);
             begun.control().open(OWN_LOGIN_LIMIT);
             begun.history().open(OWN_LOGIN_LIMIT);
@@ -177,14 +158,16 @@ public final class BusChild {
             if (enforced.isPresent()) {
                 begun.grantRequests().open(OWN_LOGIN_LIMIT);
             }
-        } catch (NatsServerException e) {
+        } catch (NatsServerException | IOException | InterruptedException e) {
             throw StartFailures.of(e);
-        } catch (IOException e) {
-            throw StartFailures.ofLogin(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new FatalException(ExitCode.UNAVAILABLE, "interrupted while connecting to nats-server", e);
         }
+    }
+
+    private NatsServer.Builder builder(ServerConfig server, BusKeys control) {
+        InstalledBinary binary =
+                NatsBinary.bundled().installInto(config.dataDir().resolve("bin"));
+        return NatsServer.builder(binary, server, config.dataDir())
+                .probeLogin(ProbeLogin.nkey(control.publicKey(), control::signNonce));
     }
 
     private void childSaid(LogLine line) {
@@ -197,23 +180,11 @@ public final class BusChild {
      *
      * @throws FatalException when the bus was closed already
      */
-    private synchronized void register(Running begun) {
+    private synchronized void register(Runnable assignment) {
         if (closed) {
             throw new FatalException(ExitCode.UNAVAILABLE, "the bus was closed while it was being started");
         }
-        running = begun;
-    }
-
-    /**
-     * Registers the server of {@link #meet}, which {@link #close} must close.
-     *
-     * @throws FatalException when the bus was closed already
-     */
-    private synchronized void register(RouteMeeting begun) {
-        if (closed) {
-            throw new FatalException(ExitCode.UNAVAILABLE, "the bus was closed while it was being started");
-        }
-        meeting = begun;
+        assignment.run();
     }
 
     private void childChanged(ServerState state, String reason) {
@@ -472,14 +443,10 @@ public final class BusChild {
 
     /** Closes the connections to the child, then stops it. Idempotent; may be called during the start. */
     void close() {
-        @Nullable RouteMeeting before;
         synchronized (this) {
             closed = true;
-            before = meeting;
         }
-        if (before != null) {
-            before.close();
-        }
+        Optional.ofNullable(meeting).ifPresent(RouteMeeting::close);
         fullStore.ifPresent(FullStoreRecovery::close);
         Optional.ofNullable(running).ifPresent(BusChild::close);
     }

@@ -3,17 +3,19 @@ package io.unibus.node.bus;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.NatsServerException;
-import java.io.IOException;
 
 /** Turns the failures of the bus's start into advice for the operator, with an exit code. */
 final class StartFailures {
     private StartFailures() {}
 
-    static FatalException of(NatsServerException e) {
-        return new FatalException(exitCode(e), e.getMessage() + option(e.reason()), e);
-    }
-
-    static FatalException ofLogin(IOException e) {
+    static FatalException of(Exception e) {
+        if (e instanceof NatsServerException server) {
+            return new FatalException(exitCode(server), e.getMessage() + option(server.reason()), e);
+        }
+        if (e instanceof InterruptedException) {
+            Thread.currentThread().interrupt();
+            return new FatalException(ExitCode.UNAVAILABLE, "interrupted while connecting to nats-server", e);
+        }
         return new FatalException(
                 ExitCode.UNAVAILABLE, "the node cannot log in to its own nats-server: " + e.getMessage(), e);
     }

@@ -1,7 +1,7 @@
 package io.unibus.protocol.chain;
 
+import io.unibus.protocol.digest.Sha256Digest;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 
@@ -35,19 +35,11 @@ public final class ChainDigest {
 
     /** Returns the SHA-256 of {@code content}. */
     static ChainDigest sha256(byte[] content) {
-        return new ChainDigest(newSha256().digest(content));
+        return new ChainDigest(Sha256Digest.create().digest(content));
     }
 
     static ChainDigest finish(MessageDigest sha256) {
         return new ChainDigest(sha256.digest());
-    }
-
-    static MessageDigest newSha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime has no SHA-256", e);
-        }
     }
 
     /** Returns whether it is {@link #NONE}. */

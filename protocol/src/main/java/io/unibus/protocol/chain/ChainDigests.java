@@ -4,6 +4,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.SealedKey;
+import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Collection;
@@ -41,7 +42,7 @@ public final class ChainDigests {
         if (key.length != ROOM_KEY_BYTES) {
             throw new IllegalArgumentException("a room key has " + ROOM_KEY_BYTES + " bytes, not " + key.length);
         }
-        MessageDigest sha256 = ChainDigest.newSha256();
+        MessageDigest sha256 = Sha256Digest.create();
         // The key is digested separately, so that no buffer holds a copy of it.
         sha256.update(new FieldWriter(COMMITMENT_LABEL)
                 .ascii(room.value())
@@ -84,7 +85,7 @@ public final class ChainDigests {
 
     /** Returns the digest of {@link #members} for members that are already in order. */
     static ChainDigest orderedMembers(Collection<ChainMember> members) {
-        MessageDigest sha256 = ChainDigest.newSha256();
+        MessageDigest sha256 = Sha256Digest.create();
         sha256.update(MEMBERS_LABEL);
         members.forEach(member -> member.updateDigest(sha256));
         return ChainDigest.finish(sha256);

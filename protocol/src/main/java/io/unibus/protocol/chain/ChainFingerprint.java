@@ -1,5 +1,6 @@
 package io.unibus.protocol.chain;
 
+import io.unibus.protocol.digest.Sha256Digest;
 import java.security.MessageDigest;
 import java.util.Locale;
 
@@ -31,7 +32,7 @@ public record ChainFingerprint(String digits) {
     public static ChainFingerprint of(ChainState state) {
         ChainHead head = state.head();
         byte[] hash = head.hash().bytes();
-        MessageDigest sha256 = ChainDigest.newSha256();
+        MessageDigest sha256 = Sha256Digest.create();
         byte[] digest = sha256.digest(new FieldWriter(LABEL)
                 .ascii(state.room().value())
                 .number64(head.number())

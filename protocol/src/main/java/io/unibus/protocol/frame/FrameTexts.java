@@ -4,9 +4,8 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.FieldWriter;
+import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 
 /**
  * Builds the bytes that encrypted messages are signed over and their keys derived from. Each is a list of fields that
@@ -24,16 +23,11 @@ final class FrameTexts {
 
     /** Returns the SHA-256 of the label {@code unibus instance v1}, the room id, the endpoint's public key and the instance key. */
     static byte[] instanceDigest(RoomId room, Endpoint endpoint, byte[] key) {
-        try {
-            return MessageDigest.getInstance("SHA-256")
-                    .digest(new FieldWriter(INSTANCE_LABEL)
-                            .ascii(room.value())
-                            .field(endpoint.publicKey())
-                            .field(key)
-                            .toBytes());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java runtime has no SHA-256", e);
-        }
+        return Sha256Digest.of(new FieldWriter(INSTANCE_LABEL)
+                .ascii(room.value())
+                .field(endpoint.publicKey())
+                .field(key)
+                .toBytes());
     }
 
     /**

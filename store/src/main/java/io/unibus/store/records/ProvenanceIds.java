@@ -3,10 +3,9 @@ package io.unibus.store.records;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
+import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.protocol.invitation.InvitationId;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
@@ -65,16 +64,8 @@ public record ProvenanceIds(String origin) {
     }
 
     private String id(String what, String which) {
-        byte[] digest =
-                sha256(("unibus import 1 " + origin + " " + what + " " + which).getBytes(StandardCharsets.UTF_8));
+        byte[] digest = Sha256Digest.of(
+                ("unibus import 1 " + origin + " " + what + " " + which).getBytes(StandardCharsets.UTF_8));
         return Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, BYTES));
-    }
-
-    private static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

@@ -3,6 +3,7 @@ package io.unibus.store.snapshot;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.digest.Sha256Digest;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import java.util.Optional;
  */
 final class HistoryLineReader implements HistorySource.Reader {
     private final SnapshotReader file;
-    private final MessageDigest digest = ManifestBuilder.sha256();
+    private final MessageDigest digest = Sha256Digest.create();
 
     /** The line that was read last; empty before the first. */
     private byte[] line = {};

@@ -1,5 +1,6 @@
 package io.unibus.store.snapshot;
 
+import io.unibus.protocol.digest.Sha256Digest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
@@ -8,7 +9,7 @@ import java.util.HexFormat;
 /** Writes the histories of a snapshot and their manifest. Not thread-safe; use it only once. */
 final class HistoryLineWriter {
     private final OutputStream out;
-    private final MessageDigest digest = ManifestBuilder.sha256();
+    private final MessageDigest digest = Sha256Digest.create();
 
     HistoryLineWriter(OutputStream out) {
         this.out = out;

@@ -1,7 +1,7 @@
 package io.unibus.store.snapshot;
 
+import io.unibus.protocol.digest.Sha256Digest;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.EnumMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -14,7 +14,7 @@ final class ManifestBuilder {
     ManifestBuilder() {
         for (SnapshotSection section : SnapshotSection.values()) {
             counts.put(section, 0L);
-            digests.put(section, sha256());
+            digests.put(section, Sha256Digest.create());
         }
     }
 
@@ -36,13 +36,5 @@ final class ManifestBuilder {
                 new SnapshotManifest.Part(
                         counts.getOrDefault(section, 0L), HexFormat.of().formatHex(digest.digest()))));
         return new SnapshotManifest(parts);
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

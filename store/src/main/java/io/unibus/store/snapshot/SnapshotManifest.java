@@ -3,6 +3,7 @@ package io.unibus.store.snapshot;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.digest.Sha256Digest;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HexFormat;
@@ -23,7 +24,7 @@ public record SnapshotManifest(Map<SnapshotSection, Part> sections) {
      */
     public record Part(long count, String sha256) {
         static final Part EMPTY =
-                new Part(0, HexFormat.of().formatHex(ManifestBuilder.sha256().digest()));
+                new Part(0, HexFormat.of().formatHex(Sha256Digest.create().digest()));
     }
 
     public SnapshotManifest {
@@ -58,7 +59,7 @@ public record SnapshotManifest(Map<SnapshotSection, Part> sections) {
 
     /** Returns one digest for the whole snapshot, in lower-case hexadecimal. */
     public String digest() {
-        return HexFormat.of().formatHex(ManifestBuilder.sha256().digest(line()));
+        return HexFormat.of().formatHex(Sha256Digest.create().digest(line()));
     }
 
     byte[] line() {

@@ -11,6 +11,7 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
+import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.store.sqlite.SqliteSnapshotSource;
 import io.unibus.store.sqlite.SqliteStore;
 import java.io.IOException;
@@ -97,7 +98,7 @@ final class SnapshotHistoriesTest {
         SnapshotSummary written = write(Map.of(LAST, List.of(message(1, "x"))));
         String text = Files.readString(file()).replace("\"eA\"", "\"" + "A".repeat(8 << 20) + "\"");
         String histories = text.substring(text.indexOf("{\"history\":"), text.indexOf("{\"history_manifest\":"));
-        byte[] digest = ManifestBuilder.sha256().digest(histories.getBytes(StandardCharsets.UTF_8));
+        byte[] digest = Sha256Digest.create().digest(histories.getBytes(StandardCharsets.UTF_8));
         Files.writeString(
                 file(),
                 text.replace(written.histories().sha256(), HexFormat.of().formatHex(digest)));

@@ -3,6 +3,7 @@ package io.unibus.client.internal.token;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
 import io.unibus.client.internal.http.AuthorityFile;
+import io.unibus.protocol.digest.Sha256Digest;
 import java.net.URI;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -85,7 +86,7 @@ public record AuthorityPin(String sha256, Optional<X509Certificate> certificate)
     }
 
     private static String digestOf(X509Certificate certificate) {
-        return HexFormat.of().formatHex(TokenText.sha256(encoded(certificate)));
+        return HexFormat.of().formatHex(Sha256Digest.of(encoded(certificate)));
     }
 
     static byte[] encoded(X509Certificate certificate) {

@@ -2,9 +2,8 @@ package io.unibus.client.internal.token;
 
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.digest.Sha256Digest;
 import java.io.ByteArrayOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -40,7 +39,7 @@ public final class TokenText {
             throw new MalformedException(WHAT, "its URLs and certificate have more than " + MOST_BYTES + " bytes");
         }
         byte[] bytes = Arrays.copyOf(content, content.length + CHECKSUM_BYTES);
-        System.arraycopy(sha256(content), 0, bytes, content.length, CHECKSUM_BYTES);
+        System.arraycopy(Sha256Digest.of(content), 0, bytes, content.length, CHECKSUM_BYTES);
         StringBuilder text = new StringBuilder(PREFIX).append(header(content.length));
         for (int bit = 0; bit < bytes.length * 8; bit += BITS) {
             int next = bit / 8 + 1 < bytes.length ? bytes[bit / 8 + 1] & 0xff : 0;
@@ -144,13 +143,5 @@ public final class TokenText {
     /** Returns a message without the secret of any string in it, for messages that repeat what a user has typed. */
     public static String redact(String message) {
         return WHOLE.matcher(message).replaceAll(PREFIX + "...");
-    }
-
-    static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java runtime has no SHA-256", e);
-        }
     }
 }

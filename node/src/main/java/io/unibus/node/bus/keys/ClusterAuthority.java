@@ -1,5 +1,6 @@
 package io.unibus.node.bus.keys;
 
+import io.unibus.protocol.digest.Sha256Digest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyStore;
-import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
@@ -124,13 +124,7 @@ public final class ClusterAuthority {
 
     /** Returns the SHA-256 of the authority's own certificate, in the form that people compare: {@code 0C:E7:...}. */
     public String fingerprint() {
-        try {
-            return HexFormat.ofDelimiter(":")
-                    .withUpperCase()
-                    .formatHex(MessageDigest.getInstance("SHA-256").digest(certificate));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return HexFormat.ofDelimiter(":").withUpperCase().formatHex(Sha256Digest.of(certificate));
     }
 
     /**

@@ -1,8 +1,7 @@
 package io.unibus.node.cli.monitor;
 
-import io.unibus.cli.gateway.DesktopBrowser;
 import io.unibus.cli.gateway.LoopbackListener;
-import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.gateway.PageCommand;
 import io.unibus.cli.options.Peer;
 import io.unibus.cli.options.PeerOptions;
 import io.unibus.cli.program.ExitCode;
@@ -11,11 +10,9 @@ import io.unibus.client.ProblemException;
 import io.unibus.gateway.loopback.LoopbackAddress;
 import io.unibus.gateway.loopback.LoopbackServer;
 import io.unibus.gateway.loopback.OneTimeLink;
-import java.io.PrintWriter;
 import java.util.concurrent.CountDownLatch;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** {@code unibus console}: serves the console to the browser of an admin who is not on a node's host. */
 @Command(
@@ -33,16 +30,7 @@ import picocli.CommandLine.Option;
             "  unibus console",
             "  unibus console --url https://10.0.0.2:8420 --ca ca.pem --identity admin.seed"
         })
-public final class ConsoleCommand extends BaseCommand {
-    @Option(
-            names = "--http",
-            paramLabel = "HOST:PORT",
-            description = "Serve on this loopback address. Default: a free port of 127.0.0.1.")
-    private String http = "127.0.0.1:0";
-
-    @Option(names = "--no-browser", description = "Only print the link.")
-    private boolean noBrowser;
-
+public final class ConsoleCommand extends PageCommand {
     @Mixin
     private final PeerOptions options = new PeerOptions();
 
@@ -77,15 +65,5 @@ public final class ConsoleCommand extends BaseCommand {
         }
         nodes.get(AdminReader.STATUS); // learns the other nodes
         return nodes;
-    }
-
-    private void announce(String link) {
-        out().println(link);
-        out().flush();
-        boolean isOpened = !noBrowser && DesktopBrowser.open(link);
-        PrintWriter err = spec.commandLine().getErr();
-        err.println((isOpened ? "Opening this link in your browser" : "Open this link in a browser")
-                + "; it works once. Ctrl-C ends the console.");
-        err.flush();
     }
 }

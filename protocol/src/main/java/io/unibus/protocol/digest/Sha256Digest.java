@@ -1,0 +1,21 @@
+package io.unibus.protocol.digest;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** SHA-256 without the checked exception. */
+public final class Sha256Digest {
+    private Sha256Digest() {}
+
+    public static byte[] of(byte[] bytes) {
+        return create().digest(bytes);
+    }
+
+    public static MessageDigest create() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+}
