@@ -53,13 +53,11 @@ final class MessageOperations {
         request.items().open();
     }
 
-    /** Tells where a reader resumes if it loses the stream before the first message. A saved position does that by itself. */
+    /** Tells where a reader resumes if it loses the stream before the first message. A saved position may not exist yet. */
     private static void tellStart(OpenRequest request, JsonMap params, LongSupplier position) {
-        if (params.text("saved").isEmpty()) {
-            request.session()
-                    .outlet()
-                    .beginsAfter(() -> params.text("after").orElseGet(() -> Long.toString(position.getAsLong())));
-        }
+        request.session()
+                .outlet()
+                .beginsAfter(() -> params.text("after").orElseGet(() -> Long.toString(position.getAsLong())));
     }
 
     private static long startPosition(BusRoom room, From start) {

@@ -12,7 +12,7 @@ info:
 
     | event | data |
     |---|---|
-    | `open` | `stream`, its name under /streams. It is in effect from now on. In a history, its id is the place after which the stream begins, unless that is `saved` |
+    | `open` | `stream`, its name under /streams. It is in effect from now on. In a history, its id is the place after which the stream begins |
     | (none) | a value, as `x-item` describes it. A message of a history has its `cursor` as the id |
     | `part`, `end` | a Part of the incoming call `stream`; its caller sends no more |
     | `cancelled` | the incoming call or job `stream` is over, with the Problem `error` |

@@ -149,6 +149,20 @@ class HttpGatewayIT {
     }
 
     @Test
+    void readerWhosePositionWasNotSavedYetResumesByItsId() throws IOException {
+        String start;
+        try (Events first = bob.events("GET /rooms/team/messages?saved=begun")) {
+            start = first.lastId;
+        }
+        scene.alice.publish("meanwhile").join();
+
+        assertThat(start).isNotEmpty();
+        try (Events again = bob.events("GET /rooms/team/messages?saved=never-stored", "Last-Event-ID", start)) {
+            assertThat(again.item().text("text")).contains("meanwhile");
+        }
+    }
+
+    @Test
     void savedPositionMovesOnlyByConfirmation() throws IOException {
         try (Events first = bob.events("GET /rooms/team/messages?saved=bot")) {
             bob.ok("POST /rooms/team/messages", "a=b c+ü");
