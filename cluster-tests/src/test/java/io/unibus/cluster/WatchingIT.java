@@ -124,7 +124,14 @@ final class WatchingIT {
                 home.resolve("xdg-open"), "#!/bin/sh\necho \"$@\" > ~/noted && mv ~/noted ~/opened\n");
         Files.setPosixFilePermissions(opener, PosixFilePermissions.fromString("rwx------"));
         ProcessBuilder builder = command();
-        builder.command("script", "-qefc", "exec " + builder.command().get(0) + " " + words, "/dev/null");
+        // A build in the background of a shell ignores SIGINT, and so would its children.
+        builder.command(
+                "env",
+                "--default-signal=INT",
+                "script",
+                "-qefc",
+                "exec " + builder.command().get(0) + " " + words,
+                "/dev/null");
         builder.environment()
                 .putAll(Map.of("HOME", home.toString(), "DISPLAY", ":0", "PATH", home + ":" + System.getenv("PATH")));
         return builder.redirectErrorStream(true)

@@ -153,6 +153,8 @@ final class ClientExamplesIT {
         Path errors = directory.resolve(name + ".err");
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 EXAMPLES.resolve(name + ".java").toString()));
