@@ -144,7 +144,7 @@ final class ReleasedPeersIT {
                             .send(request, HttpResponse.BodyHandlers.ofString())
                             .body())
                     .isEqualTo(result);
-            assertThat(received.getNow("")).isEqualToIgnoringNewLines(INITIALIZE);
+            assertThat(received.getNow("").strip()).isEqualTo(INITIALIZE.strip());
         } finally {
             backend.stop(0);
         }
