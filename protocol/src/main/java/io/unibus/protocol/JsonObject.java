@@ -1,5 +1,6 @@
 package io.unibus.protocol;
 
+import com.fasterxml.jackson.core.JsonToken;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A JSON object that is read strictly: duplicate fields, wrong types and trailing text are refused, and unknown fields
@@ -46,12 +46,12 @@ public final class JsonObject {
     }
 
     private static JsonObject parse(byte[] utf8, JsonOrigin origin) {
-        return new JsonObject(origin, "", asObject("the body", JsonTree.read(utf8, origin)));
+        return new JsonObject(origin, "", asObject("the body", origin.read(utf8)));
     }
 
     /** Parses the answer of a node that holds exactly one JSON array of objects, like {@link #parseAnswer}. */
     public static List<JsonObject> parseArray(byte[] utf8) {
-        if (!(JsonTree.read(utf8, JsonOrigin.ANSWER) instanceof List<?> items)) {
+        if (!(JsonOrigin.ANSWER.read(utf8) instanceof List<?> items)) {
             throw malformed("the body must be a JSON array");
         }
         List<JsonObject> objects = new ArrayList<>();
@@ -67,12 +67,7 @@ public final class JsonObject {
     }
 
     public Optional<String> string(String name) {
-        return field(name).map(value -> {
-            if (value instanceof String text) {
-                return text;
-            }
-            throw wrongType(name, "a string");
-        });
+        return field(name).map(value -> as(String.class, value, name, "a string"));
     }
 
     public boolean requiredBoolean(String name) {
@@ -80,12 +75,7 @@ public final class JsonObject {
     }
 
     public Optional<Boolean> bool(String name) {
-        return field(name).map(value -> {
-            if (value instanceof Boolean flag) {
-                return flag;
-            }
-            throw wrongType(name, "true or false");
-        });
+        return field(name).map(value -> as(Boolean.class, value, name, "true or false"));
     }
 
     public long requiredLong(String name) {
@@ -93,12 +83,7 @@ public final class JsonObject {
     }
 
     public Optional<Long> number(String name) {
-        return field(name).map(value -> {
-            if (value instanceof Long number) {
-                return number;
-            }
-            throw wrongType(name, "a whole number");
-        });
+        return field(name).map(value -> as(Long.class, value, name, "a whole number"));
     }
 
     /** Returns an RFC 3339 time, whose year has four digits. */
@@ -118,10 +103,7 @@ public final class JsonObject {
 
     /** Returns an array whose items are all objects; empty when absent. */
     public List<JsonObject> objects(String name) {
-        Object value = field(name).orElse(List.of());
-        if (!(value instanceof List<?> items)) {
-            throw wrongType(name, "an array of objects");
-        }
+        List<?> items = as(List.class, field(name).orElse(List.of()), name, "an array of objects");
         List<JsonObject> objects = new ArrayList<>();
         for (Object item : items) {
             String place = path + name + "[" + objects.size() + "]";
@@ -141,17 +123,9 @@ public final class JsonObject {
 
     /** Returns an array whose items are all strings; empty when absent. */
     public List<String> strings(String name) {
-        Object value = field(name).orElse(List.of());
-        if (!(value instanceof List<?> items)) {
-            throw wrongType(name, "an array of strings");
-        }
+        List<?> items = as(List.class, field(name).orElse(List.of()), name, "an array of strings");
         List<String> strings = new ArrayList<>();
-        for (Object item : items) {
-            if (!(item instanceof String text)) {
-                throw wrongType(name, "an array of strings");
-            }
-            strings.add(text);
-        }
+        items.forEach(item -> strings.add(as(String.class, item, name, "an array of strings")));
         return strings;
     }
 
@@ -170,7 +144,14 @@ public final class JsonObject {
 
     private Optional<Object> field(String name) {
         readFields.add(name);
-        return Optional.ofNullable(fields.get(name));
+        return Optional.ofNullable(fields.get(name)).filter(value -> value != JsonToken.VALUE_NULL);
+    }
+
+    private <T> T as(Class<T> type, Object value, String name, String expected) {
+        if (!type.isInstance(value)) {
+            throw wrongType(name, expected);
+        }
+        return type.cast(value);
     }
 
     private MalformedException missing(String name) {
@@ -191,7 +172,7 @@ public final class JsonObject {
     }
 
     @SuppressWarnings("unchecked") // JsonTree creates no other maps
-    private static Map<String, Object> asObject(String what, @Nullable Object value) {
+    private static Map<String, Object> asObject(String what, Object value) {
         if (value instanceof Map<?, ?> map) {
             return (Map<String, Object>) map;
         }

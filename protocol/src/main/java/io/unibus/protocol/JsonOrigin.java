@@ -2,8 +2,20 @@ package io.unibus.protocol;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import io.unibus.protocol.internal.json.JsonTree;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /** The kind of a JSON text, which sets the limits of its nesting and of the number of its values. */
 @SuppressWarnings("ImmutableEnumChecker") // the factory is never configured after it was built
@@ -18,10 +30,10 @@ enum JsonOrigin {
     ANSWER(32, 1024 * 1024);
 
     /** The source of parsers. It caches no field names: most of them are endpoints, which the sender chooses. */
-    final JsonFactory factory;
+    private final JsonFactory factory;
 
     /** The maximum number of values, objects and arrays included. */
-    final int maxValues;
+    private final int maxValues;
 
     JsonOrigin(int maxNesting, int maxValues) {
         this.factory = new JsonFactoryBuilder()
@@ -32,5 +44,43 @@ enum JsonOrigin {
                         .build())
                 .build();
         this.maxValues = maxValues;
+    }
+
+    /** Parses one value in UTF-8 into maps, lists and plain values, with {@link JsonToken#VALUE_NULL} for null. */
+    Object read(byte[] utf8) {
+        var model = new JsonTree.Model<Object>(JsonOrigin::scalar, map -> map, list -> list, JsonObject::malformed);
+        try (JsonParser parser = openParser(utf8)) {
+            return new JsonTree<>(parser, maxValues, model).read();
+        } catch (JsonProcessingException e) {
+            throw JsonObject.malformed(e.getOriginalMessage() + place(e.getLocation()));
+        } catch (CharacterCodingException e) {
+            throw JsonObject.malformed("the body is not UTF-8");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // reading from memory
+        }
+    }
+
+    /**
+     * Creates a parser over strictly decoded text. The parser's own decoder guesses the encoding, and accepts overlong
+     * forms and surrogates as UTF-8.
+     */
+    private JsonParser openParser(byte[] utf8) throws IOException {
+        CharBuffer text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(utf8));
+        return factory.createParser(text.array(), text.arrayOffset(), text.length());
+    }
+
+    /** Returns the location of a fault as text; empty when it has none, as when a limit was exceeded. */
+    private static String place(@Nullable JsonLocation location) {
+        return location == null ? "" : " (line " + location.getLineNr() + ", column " + location.getColumnNr() + ")";
+    }
+
+    private static Object scalar(JsonParser parser) throws IOException {
+        return switch (parser.currentToken()) {
+            case VALUE_STRING -> parser.getText();
+            case VALUE_NUMBER_INT -> parser.getLongValue();
+            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            default -> JsonToken.VALUE_NULL;
+        };
     }
 }

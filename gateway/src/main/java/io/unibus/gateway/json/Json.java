@@ -10,12 +10,7 @@ public sealed interface Json permits JsonMap, Json.Array, Json.Text, Json.Decima
     /** The value {@code null}. */
     Json NULL = new Null();
 
-    /** Parses one value in UTF-8, like {@link #parse(byte[], int, int)}. */
-    static Json parse(byte[] bytes) {
-        return parse(bytes, 0, bytes.length);
-    }
-
-    /** Parses one value, like {@link #parse(byte[], int, int)}. */
+    /** Parses one value, like {@link #parse(byte[])}. */
     static Json parse(String text) {
         return parse(text.getBytes(UTF_8));
     }
@@ -26,8 +21,8 @@ public sealed interface Json permits JsonMap, Json.Array, Json.Text, Json.Decima
      * @throws MalformedJsonException also when an object has a name twice, or the value is deeper than 128 levels or has more
      *     than 500,000 values in it
      */
-    static Json parse(byte[] bytes, int offset, int length) {
-        return JsonCodec.read(bytes, offset, length);
+    static Json parse(byte[] bytes) {
+        return JsonCodec.read(bytes);
     }
 
     static Json of(String text) {

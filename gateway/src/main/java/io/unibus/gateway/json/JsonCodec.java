@@ -3,17 +3,13 @@ package io.unibus.gateway.json;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.unibus.protocol.internal.json.JsonTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Reads and writes {@link Json}. */
 final class JsonCodec {
@@ -31,28 +27,22 @@ final class JsonCodec {
                     .build())
             .build();
 
-    private final JsonParser parser;
-    private int values;
+    private static final JsonTree.Model<Json> MODEL =
+            new JsonTree.Model<>(JsonCodec::scalar, JsonMap::new, Json.Array::new, MalformedJsonException::new);
 
-    private JsonCodec(JsonParser parser) {
-        this.parser = parser;
-    }
+    private JsonCodec() {}
 
-    static Json read(byte[] bytes, int offset, int length) {
-        try (JsonParser parser = FACTORY.createParser(bytes, offset, length)) {
-            return new JsonCodec(parser).readOnly();
+    static Json read(byte[] bytes) {
+        try (JsonParser parser = FACTORY.createParser(bytes)) {
+            return read(parser);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private Json readOnly() {
+    private static Json read(JsonParser parser) {
         try {
-            Json value = read(parser.nextToken());
-            if (parser.nextToken() != null) {
-                throw new MalformedJsonException("there is more than one JSON value");
-            }
-            return value;
+            return new JsonTree<>(parser, MOST_VALUES, MODEL).read();
         } catch (StreamConstraintsException e) {
             throw new MalformedJsonException(
                     "the JSON is deeper than " + MOST_DEPTH + " levels, or has too long a name or number");
@@ -62,40 +52,13 @@ final class JsonCodec {
         }
     }
 
-    private Json read(@Nullable JsonToken token) throws IOException {
-        if (token == null) {
-            throw new MalformedJsonException("there is no JSON value");
-        }
-        if (++values > MOST_VALUES) {
-            throw new MalformedJsonException("the JSON has more than " + MOST_VALUES + " values");
-        }
-        return switch (token) {
-            case START_OBJECT -> readObject();
-            case START_ARRAY -> readArray();
+    private static Json scalar(JsonParser parser) throws IOException {
+        return switch (parser.currentToken()) {
             case VALUE_STRING -> new Json.Text(parser.getText());
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Json.Decimal(parser.getText());
-            case VALUE_TRUE, VALUE_FALSE -> new Json.Bool(token == JsonToken.VALUE_TRUE);
-            case VALUE_NULL -> Json.NULL;
-            default -> throw new MalformedJsonException("a JSON value is missing");
+            case VALUE_TRUE, VALUE_FALSE -> new Json.Bool(parser.getBooleanValue());
+            default -> Json.NULL;
         };
-    }
-
-    private Json readObject() throws IOException {
-        Map<String, Json> fields = new LinkedHashMap<>();
-        for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
-            if (fields.put(name, read(parser.nextToken())) != null) {
-                throw new MalformedJsonException("a JSON object has the same name twice");
-            }
-        }
-        return new JsonMap(fields);
-    }
-
-    private Json readArray() throws IOException {
-        List<Json> elements = new ArrayList<>();
-        for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
-            elements.add(read(token));
-        }
-        return new Json.Array(elements);
     }
 
     static byte[] write(Json value) {

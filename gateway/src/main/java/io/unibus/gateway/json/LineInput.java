@@ -14,7 +14,7 @@ public final class LineInput {
     private static final int HEAD_BYTES = 4096;
 
     private final LineStream lines;
-    private final int maxBytes;
+    final int maxBytes;
 
     /**
      * A line without its line feed.

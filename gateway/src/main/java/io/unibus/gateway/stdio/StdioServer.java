@@ -7,7 +7,6 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.JsonRpc;
 import io.unibus.gateway.json.LineInput;
-import io.unibus.gateway.json.MalformedJsonException;
 import io.unibus.gateway.session.GatewaySession;
 import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.gateway.view.Content;
@@ -64,8 +63,7 @@ public final class StdioServer implements AutoCloseable {
 
     private void read() {
         try {
-            for (Optional<LineInput.Line> line = input.next(); line.isPresent(); line = input.next()) {
-                handle(line.get());
+            while (JsonRpc.serveNext(input, this::handle, this::refuse)) {
                 outlet.awaitFewLines();
             }
         } catch (IOException | InterruptedException e) {
@@ -86,46 +84,26 @@ public final class StdioServer implements AutoCloseable {
         }
     }
 
-    private void handle(LineInput.Line line) {
-        if (line.isTooLong()) {
-            refuse(
-                    line,
-                    "line-too-long",
-                    "a line has at most " + Content.LINE_BYTES + " bytes: send large content as parts of a call");
-            return;
-        }
-        Json parsed;
-        try {
-            parsed = Json.parse(line.bytes());
-        } catch (MalformedJsonException e) {
-            refuse(line, "parse-error", e.getMessage());
-            return;
-        }
-        if (parsed instanceof JsonMap message) {
-            handle(message, line.bytes().length);
-        } else {
-            refuse(line, "invalid-request", "a line has one JSON object; there are no batches");
-        }
-    }
-
     /** Refuses a line that cannot be read, with its id if it begins with one, so that its sender does not wait for ever. */
-    private void refuse(LineInput.Line line, String code, String message) {
+    private void refuse(LineInput.Line line, int code, String reason) {
+        GatewayException error = code == JsonRpc.PARSE_ERROR
+                ? new GatewayException("parse-error", reason)
+                : new GatewayException("line-too-long", reason + ": send large content as parts of a call");
         Matcher id = LEADING_ID.matcher(
                 new String(line.bytes(), 0, Math.min(line.bytes().length, ID_SEARCH_BYTES), ISO_8859_1));
-        outlet.error(id.lookingAt() ? Json.parse(id.group(1)) : Json.NULL, new GatewayException(code, message));
+        outlet.error(id.lookingAt() ? Json.parse(id.group(1)) : Json.NULL, error);
     }
 
-    private void handle(JsonMap message, int bytes) {
-        Optional<Json> id = message.get("id").filter(given -> !given.equals(Json.NULL));
+    private void handle(Json value, int bytes) {
+        JsonMap message = value instanceof JsonMap object ? object : Json.object();
+        Optional<Json> id = message.get("id").filter(StdioServer::isValidId);
         Json params =
                 message.get("params").filter(given -> !given.equals(Json.NULL)).orElse(Json.object());
-        Optional<String> method = JsonRpc.methodOf(message);
-        if (!id.map(StdioServer::isValidId).orElse(true)) {
-            String rule = "an id is an integer, or a string of at most " + MOST_ID_CHARACTERS
+        Optional<String> method = JsonRpc.methodOf(message, given -> given.equals(Json.NULL) || isValidId(given));
+        if (method.isEmpty() || !(params instanceof JsonMap named)) {
+            String rule = "a request is one object with \"jsonrpc\":\"2.0\", a method, and its params in an object; "
+                    + "an id is an integer, or a string of at most " + MOST_ID_CHARACTERS
                     + " characters that does not begin with @";
-            outlet.error(Json.NULL, new GatewayException("invalid-request", rule));
-        } else if (method.isEmpty() || !(params instanceof JsonMap named)) {
-            String rule = "a request has \"jsonrpc\":\"2.0\", a method, and its params in an object";
             outlet.error(id.orElse(Json.NULL), new GatewayException("invalid-request", rule));
         } else if (id.isPresent()) {
             session.request(id.get(), method.get(), named, bytes);

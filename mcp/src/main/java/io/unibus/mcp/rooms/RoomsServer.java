@@ -26,6 +26,7 @@ public final class RoomsServer implements AutoCloseable {
     static final int MAX_LINE_BYTES = 6 << 20;
 
     private static final String STATELESS_REVISION = "2026-07-28";
+    private static final Json STATELESS_REVISIONS = Json.array(List.of(Json.of(STATELESS_REVISION)));
 
     /** The only revision that has batches. */
     private static final String BATCH_REVISION = "2025-03-26";
@@ -73,63 +74,39 @@ public final class RoomsServer implements AutoCloseable {
         access.start();
         calls.start();
         LineInput lines = new LineInput(input, MAX_LINE_BYTES);
-        while (!output.isBroken()) {
-            Optional<LineInput.Line> line = lines.next();
-            if (line.isEmpty()) {
-                return;
-            }
-            handle(line.get());
+        boolean hasInput = true;
+        while (hasInput && !output.isBroken()) {
+            hasInput =
+                    JsonRpc.serveNext(lines, (value, bytes) -> handle(value), (line, code, why) -> refuse(code, why));
         }
     }
 
-    private void handle(LineInput.Line line) {
-        try {
-            Json value = parse(line);
-            if (takesBatches && value instanceof Json.Array batch) {
-                handleBatch(batch.values());
-            } else {
-                handleMessage(value, response -> response.ifPresent(output::write));
-            }
-        } catch (RpcException e) {
-            output.write(JsonRpc.error(Optional.empty(), e.toJson()));
-        }
+    private void refuse(int code, String reason) {
+        output.write(JsonRpc.error(Optional.empty(), new RpcException(code, reason).toJson()));
     }
 
-    private void handleBatch(List<Json> messages) {
-        if (messages.isEmpty() || messages.size() > RpcBatch.MAX_MESSAGES) {
-            throw new RpcException(JsonRpc.INVALID_REQUEST, "a batch has 1 to " + RpcBatch.MAX_MESSAGES + " messages");
+    private void handle(Json value) {
+        if (!takesBatches || !(value instanceof Json.Array array)) {
+            handleMessage(value, response -> response.ifPresent(output::write));
+        } else if (array.values().isEmpty() || array.values().size() > RpcBatch.MAX_MESSAGES) {
+            refuse(JsonRpc.INVALID_REQUEST, "a batch has 1 to " + RpcBatch.MAX_MESSAGES + " messages");
+        } else {
+            RpcBatch batch = new RpcBatch(output, array.values().size());
+            array.values().forEach(message -> handleMessage(message, batch::settle));
         }
-        RpcBatch batch = new RpcBatch(output, messages.size());
-        messages.forEach(message -> handleMessage(message, batch::settle));
     }
 
     /** Handles a message, and calls {@code reply} exactly once, with the response if there is one. */
     private void handleMessage(Json value, Consumer<Optional<JsonMap>> reply) {
-        Optional<Json> id = Optional.empty();
+        JsonMap message = value instanceof JsonMap object ? object : Json.object();
+        Optional<Json> id = message.get("id").filter(RoomsServer::isIdentifier);
         try {
-            if (!(value instanceof JsonMap message)) {
-                throw new RpcException(
-                        JsonRpc.INVALID_REQUEST,
-                        "a message is a JSON object; only the revision " + BATCH_REVISION + " has batches");
-            }
-            id = message.get("id").filter(RoomsServer::isIdentifier);
             dispatch(message, id, reply);
         } catch (RpcException e) {
             reply.accept(Optional.of(JsonRpc.error(id, e.toJson())));
         } catch (MalformedJsonException e) {
             RpcException error = new RpcException(JsonRpc.INVALID_PARAMS, e.getMessage());
             reply.accept(id.map(request -> JsonRpc.error(Optional.of(request), error.toJson())));
-        }
-    }
-
-    private static Json parse(LineInput.Line line) {
-        if (line.isTooLong()) {
-            throw new RpcException(JsonRpc.INVALID_REQUEST, "a line has at most " + MAX_LINE_BYTES + " bytes");
-        }
-        try {
-            return Json.parse(line.bytes());
-        } catch (MalformedJsonException e) {
-            throw new RpcException(JsonRpc.PARSE_ERROR, e.getMessage());
         }
     }
 
@@ -142,11 +119,12 @@ public final class RoomsServer implements AutoCloseable {
             reply.accept(Optional.empty()); // a response, although this server asks nothing
             return;
         }
-        Optional<String> method = JsonRpc.methodOf(message);
-        if (method.isEmpty() || !message.get("id").equals(id)) {
+        Optional<String> method = JsonRpc.methodOf(message, RoomsServer::isIdentifier);
+        if (method.isEmpty()) {
             throw new RpcException(
                     JsonRpc.INVALID_REQUEST,
-                    "a request has \"jsonrpc\": \"2.0\", a method, and a string or a number as its id");
+                    "a request is an object with \"jsonrpc\": \"2.0\", a method, and a string or a number as its id; "
+                            + "only the revision " + BATCH_REVISION + " has batches");
         }
         JsonMap params = message.object("params").orElse(Json.object());
         if (id.isPresent()) {
@@ -181,16 +159,12 @@ public final class RoomsServer implements AutoCloseable {
             throw new RpcException(
                     RpcException.UNSUPPORTED_VERSION,
                     "Unsupported protocol version",
-                    Json.object().with("supported", statelessRevisions()).with("requested", revision.get()));
+                    Json.object().with("supported", STATELESS_REVISIONS).with("requested", revision.get()));
         }
         if (meta.object(META_PREFIX + "clientCapabilities").isEmpty()) {
             throw new RpcException(JsonRpc.INVALID_PARAMS, "_meta needs " + META_PREFIX + "clientCapabilities");
         }
         return true;
-    }
-
-    private static Json statelessRevisions() {
-        return Json.array(List.of(Json.of(STATELESS_REVISION)));
     }
 
     private JsonMap stamped(JsonMap result) {
@@ -201,7 +175,7 @@ public final class RoomsServer implements AutoCloseable {
     private JsonMap statelessResult(String method) {
         return switch (method) {
             case "server/discover" ->
-                introduction().with("supportedVersions", statelessRevisions()).withAll(CACHING);
+                introduction().with("supportedVersions", STATELESS_REVISIONS).withAll(CACHING);
             case "tools/list" -> toolList().withAll(CACHING);
             default -> throw unknownMethod();
         };

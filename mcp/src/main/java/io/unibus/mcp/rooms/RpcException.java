@@ -12,16 +12,13 @@ final class RpcException extends RuntimeException {
     private final transient JsonMap error;
 
     RpcException(int code, String message) {
-        this(Json.object().with("code", code).with("message", message));
+        this(code, message, Json.object());
     }
 
     RpcException(int code, String message, JsonMap data) {
-        this(Json.object().with("code", code).with("message", message).with("data", data));
-    }
-
-    private RpcException(JsonMap error) {
-        super(error.requiredText("message"));
-        this.error = error;
+        super(message);
+        JsonMap plain = Json.object().with("code", code).with("message", message);
+        this.error = data.fields().isEmpty() ? plain : plain.with("data", data);
     }
 
     JsonMap toJson() {

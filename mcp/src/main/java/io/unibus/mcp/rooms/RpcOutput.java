@@ -1,8 +1,6 @@
 package io.unibus.mcp.rooms;
 
 import io.unibus.gateway.json.Json;
-import io.unibus.gateway.json.JsonMap;
-import io.unibus.gateway.json.JsonRpc;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
@@ -14,10 +12,6 @@ final class RpcOutput {
 
     RpcOutput(OutputStream output) {
         this.output = output;
-    }
-
-    void notification(String method, JsonMap params) {
-        write(JsonRpc.notification(method).with("params", params));
     }
 
     synchronized void write(Json message) {

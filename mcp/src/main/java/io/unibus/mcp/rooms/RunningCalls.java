@@ -144,12 +144,11 @@ final class RunningCalls implements AutoCloseable {
             synchronized (output) {
                 if (equals(calls.get(id)) && seconds > reportedSeconds) {
                     reportedSeconds = seconds;
-                    output.notification(
-                            "notifications/progress",
-                            Json.object()
-                                    .with("progressToken", token)
-                                    .with("progress", seconds)
-                                    .with("message", "waiting for " + seconds + " s"));
+                    JsonMap params = Json.object()
+                            .with("progressToken", token)
+                            .with("progress", seconds)
+                            .with("message", "waiting for " + seconds + " s");
+                    output.write(JsonRpc.notification("notifications/progress").with("params", params));
                 }
             }
         }
