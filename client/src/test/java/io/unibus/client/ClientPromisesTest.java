@@ -52,6 +52,24 @@ final class ClientPromisesTest {
     }
 
     @Test
+    void aReaderThatBeginsAtAFrameOfAnEndedEpochRefusesIt() {
+        SimulatedRoom room = startIn(withHistory(true));
+        say(bob, room, "first");
+        bob.network.longestDelay = Duration.ofSeconds(1);
+        var unused = bob.publish(room, "late");
+        alice.rekey(room);
+        alice.rekey(room);
+        say(alice, room, "overtakes");
+        settle();
+        assertThat(room.history().entries().get(2).isAccepted()).isFalse();
+
+        var reader = carol.subscribeAfter(room, 2);
+
+        settle();
+        assertThat(reader.deliveries()).extracting(got -> got.message().text()).containsExactly("late");
+    }
+
+    @Test
     void wrongClocksChangeNothingThatAHistoryGives() {
         SimulatedRoom room = startIn(withHistory(true));
         alice.process().setClockError(Duration.ofHours(-1));

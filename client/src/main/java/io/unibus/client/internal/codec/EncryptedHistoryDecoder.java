@@ -47,14 +47,26 @@ final class EncryptedHistoryDecoder implements HistoryDecoder {
                 frame.header(),
                 place,
                 () -> place.replay() ? receiver.receivePast(frame, progress) : receiver.receiveStored(frame, progress));
-        Epoch epoch = frame.header().epoch();
+        noteBegun(frame.header().epoch());
+        hasAccepted = true;
+        gaps.note(frame.header());
+        return messages;
+    }
+
+    @Override
+    public void beginsAfter(StoredFrame stored) {
+        try {
+            noteBegun(SealedFrame.parse(stored.bytes()).header().epoch());
+        } catch (FrameRefusedException e) {
+            // It has no epoch.
+        }
+    }
+
+    private void noteBegun(Epoch epoch) {
         if (!hasAccepted
                 && begunBefore.filter(known -> known.compareTo(epoch) >= 0).isEmpty()) {
             begunBefore = Optional.of(epoch);
         }
-        hasAccepted = true;
-        gaps.note(frame.header());
-        return messages;
     }
 
     @Override

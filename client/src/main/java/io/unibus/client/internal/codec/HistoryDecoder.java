@@ -21,6 +21,9 @@ public interface HistoryDecoder extends AutoCloseable {
     /** Does for the frames that come next what can be done on several processors. It changes no verdict. */
     default void prepare(List<StoredFrame> next) {}
 
+    /** Takes the frame before the first one as a hint for {@link #dependsOnEarlier}. It need not be genuine. */
+    default void beginsAfter(StoredFrame frame) {}
+
     /** Returns whether the verdict on a frame may depend on frames before the first one that this decoder was given. */
     default boolean dependsOnEarlier(StoredFrame frame) {
         return false;

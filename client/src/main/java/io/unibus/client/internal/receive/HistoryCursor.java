@@ -121,6 +121,9 @@ final class HistoryCursor implements AutoCloseable {
         if (!differs && probe.last() >= reached) {
             lateAnswers = 0;
             anchor = anchor.or(() -> found);
+            probe.frames().stream()
+                    .filter(frame -> frame.position() == position)
+                    .forEach(decoder::beginsAfter);
             return new Verification(probe.last(), false);
         }
         if (!differs && lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
