@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.unibus.gateway.json.LineStream;
+import io.unibus.gateway.json.LineInput;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PipedInputStream;
@@ -45,7 +45,7 @@ final class TextInputTest {
                 PipedInputStream pipe = new PipedInputStream(writer)) {
             writer.write("\n".getBytes(charset));
 
-            assertThat(new LineStream(TextInput.open(pipe)).nextLine()).isTrue();
+            assertThat(new LineInput(TextInput.open(pipe), 9).nextText()).isPresent();
         }
     }
 
