@@ -51,6 +51,7 @@
         <include>*.md</include>
         <include>LICENSE</include>
         <include>NOTICE</include>
+        <include>api/*.txt</include>
         <include>docs/**</include>
         <include>client/examples/**</include>
         <include>client/src/test/interop/**</include>
