@@ -1,0 +1,145 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.CallException;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.WriterId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The rules for the records about running jobs, and for the ends of jobs, within one batch. */
+final class AttemptRules {
+    private static final int FIRST_TOLERANCE = 1_024;
+
+    private final LedgerState state;
+    private final WriterId writer;
+    private final long now;
+    private final int charge;
+
+    /** The jobs that this batch has ended. */
+    final List<LedgerJob> ended = new ArrayList<>();
+
+    AttemptRules(LedgerState state, QueueBatch batch, int charge) {
+        this.state = state;
+        this.writer = batch.writer();
+        this.now = batch.time();
+        this.charge = charge;
+    }
+
+    RecordVerdict apply(QueueRecord.OfAttempt record, QueueId id) {
+        LedgerJob job = state.jobs.get(record.job());
+        if (job == null || job.status != LedgerJob.Status.RUNNING || job.token != record.token()) {
+            return RecordVerdict.IGNORED;
+        }
+        LedgerWriter holder = state.writer(job.worker.orElseThrow());
+        boolean wasSilent = record instanceof QueueRecord.Evict evict && evict.lastBatch() == holder.lastBatch;
+        if (!holder.id().equals(writer) && !wasSilent) {
+            return RecordVerdict.IGNORED;
+        }
+        if (record instanceof QueueRecord.Step step) {
+            return step(
+                    job,
+                    new LedgerJob.Step(
+                            step.name(),
+                            new RecordRef(id, state.position, step.value().file())));
+        }
+        if (record instanceof QueueRecord.Progress progress) {
+            return progress(job, progress.text());
+        }
+        holder.drop(job);
+        if (record instanceof QueueRecord.Done done) {
+            finish(job, new RecordRef(id, state.position, done.result().file()));
+        } else if (job.isCancelling) {
+            cancel(job);
+        } else if (record instanceof QueueRecord.Fail fail) {
+            job.tolerance = 0;
+            fail(job, fail.code(), fail.text(), fail.isFinal(), fail.due());
+        } else if (record instanceof QueueRecord.Release release) {
+            job.tolerance = 0;
+            job.attempts--;
+            requeue(job, release.due());
+        } else {
+            evict(job, holder);
+        }
+        return RecordVerdict.APPLIED;
+    }
+
+    private RecordVerdict step(LedgerJob job, LedgerJob.Step step) {
+        if (job.step(step.name()).isPresent() || job.steps.size() >= QueueLimits.MOST_STEPS) {
+            return RecordVerdict.IGNORED;
+        }
+        if (!state.space.fits(QueueSpace.FOR_STEPS, step.weight(), state.position, charge)) {
+            return RecordVerdict.FULL;
+        }
+        state.add(job, step, charge);
+        job.hasStepped = true;
+        return RecordVerdict.APPLIED;
+    }
+
+    private RecordVerdict progress(LedgerJob job, String text) {
+        if (!state.space.fits(QueueSpace.FOR_NOTES, QueueSpace.weightOf(text))) {
+            return RecordVerdict.FULL;
+        }
+        state.space.add(QueueSpace.weightOf(text) - QueueSpace.weightOf(job.progress));
+        job.progress = text;
+        return RecordVerdict.APPLIED;
+    }
+
+    private void evict(LedgerJob job, LedgerWriter holder) {
+        boolean wasSuspect = job.tolerance > 0;
+        int candidates = wasSuspect ? holder.notedSuspects : holder.notedJobs;
+        job.tolerance = wasSuspect ? Math.max(1, (candidates + 1) / 2) : FIRST_TOLERANCE;
+        if (candidates > 1 || job.hasStepped) {
+            job.maxAttempts++;
+        }
+        fail(job, CallException.ABANDONED, "", false, 0);
+    }
+
+    private void fail(LedgerJob job, String code, String text, boolean isFinal, long due) {
+        LedgerJob.Failure failure = new LedgerJob.Failure(job.attempts, now, code, text);
+        if (state.space.fits(QueueSpace.FOR_NOTES, failure.weight())) {
+            state.add(job, failure);
+        }
+        if (isFinal || job.hasNoAttemptLeft()) {
+            end(job, LedgerJob.Status.FAILED, code).failedTotal++;
+        } else {
+            requeue(job, due);
+        }
+    }
+
+    private void requeue(LedgerJob job, long due) {
+        job.waitFor(due);
+        state.serviceOf(job).offer(job);
+    }
+
+    private void finish(LedgerJob job, RecordRef result) {
+        end(job, LedgerJob.Status.DONE, "").doneTotal++;
+        job.result = Optional.of(result);
+        state.drop(job);
+        Optional<QueueId> key = job.key();
+        if (key.isPresent() || result.file().isPresent()) {
+            state.add(new DoneJob(job.id(), key, result.file(), state.position, now));
+        }
+    }
+
+    /** Ends a job that no writer holds. */
+    void cancel(LedgerJob job) {
+        end(job, LedgerJob.Status.CANCELLED, CallException.CANCELLED).cancelledTotal++;
+        state.drop(job);
+    }
+
+    private LedgerService end(LedgerJob job, LedgerJob.Status status, String code) {
+        LedgerService service = state.serviceOf(job);
+        service.close(job);
+        service.lastEnded = now;
+        job.status = status;
+        job.code = code;
+        job.ended = now;
+        job.isCancelling = false;
+        ended.add(job);
+        return service;
+    }
+}

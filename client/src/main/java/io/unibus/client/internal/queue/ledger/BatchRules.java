@@ -1,0 +1,207 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.protocol.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies the records of one batch that counts. */
+final class BatchRules {
+    private final LedgerState state;
+    private final QueueBatch batch;
+    private final Endpoint sender;
+    private final boolean isOwner;
+    private final int charge;
+    private final LedgerWriter writer;
+    private final AttemptRules attempts;
+
+    private boolean isFull;
+
+    BatchRules(LedgerState state, QueueBatch batch, boolean isOwner, int charge) {
+        this.state = state;
+        this.batch = batch;
+        this.sender = batch.writer().sender();
+        this.isOwner = isOwner;
+        this.charge = charge;
+        this.writer = state.writer(batch.writer());
+        this.attempts = new AttemptRules(state, batch, charge);
+    }
+
+    List<RecordVerdict> apply() {
+        state.writers.put(writer.id(), writer);
+        writer.lastBatch = batch.number();
+        writer.lastPosition = state.position;
+        List<RecordVerdict> verdicts = new ArrayList<>();
+        boolean hasWorked = false;
+        for (QueueRecord record : batch.records()) {
+            int held = writer.held().size();
+            verdicts.add(apply(record, batch.ids().get(verdicts.size())));
+            hasWorked |= held != writer.held().size() && !(record instanceof QueueRecord.Evict);
+        }
+        if (hasWorked) {
+            writer.noteLoad();
+        }
+        return verdicts;
+    }
+
+    List<LedgerJob> ended() {
+        return attempts.ended;
+    }
+
+    private RecordVerdict apply(QueueRecord record, QueueId id) {
+        if (record instanceof QueueRecord.Submit job) {
+            return submit(job, id);
+        } else if (record instanceof QueueRecord.Take take) {
+            LedgerService service = state.services.get(take.service());
+            return new RecordVerdict(
+                    RecordVerdict.Kind.APPLIED, service == null ? List.of() : service.take(take, writer, batch.time()));
+        } else if (record instanceof QueueRecord.OfAttempt attempt) {
+            return attempts.apply(attempt, id);
+        } else if (record instanceof QueueRecord.Control control) {
+            return state.job(control.job()).map(job -> control(control, job)).orElse(RecordVerdict.IGNORED);
+        } else if (record instanceof QueueRecord.Schedule schedule) {
+            return schedule(schedule, id);
+        } else if (record instanceof QueueRecord.Unschedule unschedule) {
+            return unschedule(unschedule.name());
+        } else if (record instanceof QueueRecord.Tick tick) {
+            return tick(tick);
+        }
+        return sweep();
+    }
+
+    private JobSource sourceOf(QueueRecord.Submit job, QueueId id) {
+        return new JobSource(
+                sender,
+                job.terms(),
+                new RecordRef(id, state.position, job.content().file()));
+    }
+
+    private RecordVerdict submit(QueueRecord.Submit record, QueueId id) {
+        LedgerJob job = new LedgerJob(id, sourceOf(record, id), "", batch.time());
+        Optional<QueueId> key = job.key();
+        key.map(state.keys::get).ifPresent(this::dropIfOld);
+        QueueId earlier = key.map(state.keys::get).orElse(id);
+        if (isKnown(earlier)) {
+            return new RecordVerdict(RecordVerdict.Kind.DUPLICATE, List.of(earlier));
+        }
+        isFull = isFull || !add(job, record.due());
+        return isFull ? RecordVerdict.FULL : new RecordVerdict(RecordVerdict.Kind.APPLIED, List.of(id));
+    }
+
+    private boolean isKnown(QueueId job) {
+        return state.jobs.containsKey(job) || state.done.containsKey(job);
+    }
+
+    private boolean add(LedgerJob job, long due) {
+        boolean fits = state.space.fits(
+                QueueSpace.FOR_JOBS, job.weight(), job.source().record().position(), charge);
+        if (fits) {
+            job.waitFor(due);
+            state.add(job, charge);
+        }
+        return fits;
+    }
+
+    private boolean controls(JobSource source) {
+        return isOwner || source.submitter().equals(sender);
+    }
+
+    private RecordVerdict control(QueueRecord.Control record, LedgerJob job) {
+        if (!controls(job.source())) {
+            return RecordVerdict.DENIED;
+        }
+        if (job.isOpen() != (record instanceof QueueRecord.Cancel)) {
+            return RecordVerdict.IGNORED;
+        }
+        if (record instanceof QueueRecord.Forget) {
+            state.drop(job);
+        } else if (record instanceof QueueRecord.Retry) {
+            job.waitFor(0);
+            job.maxAttempts = job.attempts + job.terms().attempts();
+            job.tolerance = 0;
+            job.ended = 0;
+            job.code = "";
+            state.append(job);
+        } else if (job.status == LedgerJob.Status.RUNNING) {
+            job.isCancelling = true;
+        } else {
+            attempts.cancel(job);
+        }
+        return RecordVerdict.APPLIED;
+    }
+
+    private RecordVerdict schedule(QueueRecord.Schedule record, QueueId id) {
+        Optional<LedgerSchedule> old = Optional.ofNullable(state.schedules.get(record.name()));
+        if (old.isPresent() && !controls(old.get().source())) {
+            return RecordVerdict.DENIED;
+        }
+        // A program that stores its schedule at each start must neither lose a tick nor repeat one.
+        long next = old.filter(
+                        same -> same.cron().equals(record.cron()) && same.zone().equals(record.zone()))
+                .map(LedgerSchedule::next)
+                .orElse(record.job().due());
+        LedgerSchedule schedule =
+                new LedgerSchedule(record.name(), record.cron(), record.zone(), next, sourceOf(record.job(), id));
+        // Nor must it fail on a full queue, which it may be about to drain.
+        int share = old.isPresent() ? QueueSpace.FOR_STEPS : QueueSpace.FOR_JOBS;
+        if (!state.space.fits(share, schedule.weight(), state.position, charge)) {
+            return RecordVerdict.FULL;
+        }
+        old.ifPresent(state::drop);
+        state.add(schedule, charge);
+        return RecordVerdict.APPLIED;
+    }
+
+    private RecordVerdict unschedule(String name) {
+        LedgerSchedule schedule = state.schedules.get(name);
+        if (schedule == null) {
+            return RecordVerdict.IGNORED;
+        }
+        if (!controls(schedule.source())) {
+            return RecordVerdict.DENIED;
+        }
+        state.drop(schedule);
+        return RecordVerdict.APPLIED;
+    }
+
+    private RecordVerdict tick(QueueRecord.Tick tick) {
+        LedgerSchedule schedule = state.schedules.get(tick.name());
+        if (schedule == null
+                || !schedule.source().record().id().equals(tick.schedule())
+                || schedule.next() != tick.time()
+                || tick.time() > batch.time()
+                || tick.next() <= tick.time()
+                || isKnown(tick.job())) {
+            return RecordVerdict.IGNORED;
+        }
+        if (!add(new LedgerJob(tick.job(), schedule.source(), schedule.name(), tick.time()), 0)) {
+            return RecordVerdict.FULL;
+        }
+        state.schedules.put(schedule.name(), schedule.at(tick.next()));
+        return RecordVerdict.APPLIED;
+    }
+
+    private RecordVerdict sweep() {
+        List.copyOf(state.jobs.keySet()).forEach(this::dropIfOld);
+        List.copyOf(state.done.keySet()).forEach(this::dropIfOld);
+        int before = state.services.size();
+        state.services
+                .values()
+                .removeIf(service ->
+                        service.jobs == 0 && isOld(service.lastEnded) && !service.rate.lastsBeyond(batch.time()));
+        state.space.add((state.services.size() - before) * LedgerService.WEIGHT);
+        return RecordVerdict.APPLIED;
+    }
+
+    private void dropIfOld(QueueId id) {
+        state.job(id).filter(job -> !job.isOpen() && isOld(job.ended)).ifPresent(state::drop);
+        state.doneJob(id).filter(job -> isOld(job.ended())).ifPresent(state::drop);
+    }
+
+    private boolean isOld(long ended) {
+        return ended + state.maxAge <= batch.time();
+    }
+}

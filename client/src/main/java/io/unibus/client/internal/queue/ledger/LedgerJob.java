@@ -1,0 +1,186 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** One job, without its content. Only the ledger changes it. Times are milliseconds since 1970, and empty text means none. */
+public final class LedgerJob {
+    /** The states of a job. It has left the ledger in the last two. */
+    public enum Status {
+        WAITING,
+        RUNNING,
+        FAILED,
+        DONE,
+        CANCELLED
+    }
+
+    public record Step(String name, RecordRef value) {
+        int weight() {
+            return 64 + QueueSpace.weightOf(name);
+        }
+    }
+
+    public record Failure(int attempt, long time, String code, String text) {
+        int weight() {
+            return 16 + QueueSpace.weightOf(code + text);
+        }
+    }
+
+    private final QueueId id;
+    private final JobSource source;
+    private final String schedule;
+    private final long submitted;
+
+    final List<Step> steps = new ArrayList<>();
+    final List<Failure> failures = new ArrayList<>();
+
+    /** Rises with each job that is added or retried. Only comparisons of it are part of the state. */
+    long order;
+
+    Status status = Status.WAITING;
+    long due;
+    boolean isReady;
+    boolean isCancelling;
+    boolean hasStepped;
+    int attempts;
+    int maxAttempts;
+    long token;
+
+    /** The most suspects that its worker may hold with it, itself included; 0 if it is no suspect. */
+    int tolerance;
+
+    Optional<WriterId> worker = Optional.empty();
+    String progress = "";
+    long ended;
+    String code = "";
+    Optional<RecordRef> result = Optional.empty();
+
+    LedgerJob(QueueId id, JobSource source, String schedule, long submitted) {
+        this.id = id;
+        this.source = source;
+        this.schedule = schedule;
+        this.submitted = submitted;
+        this.maxAttempts = source.terms().attempts();
+    }
+
+    /** Returns a job of which only the key is left, with the terms of a submission that has repeated that key. */
+    public static LedgerJob of(DoneJob done, Endpoint submitter, JobTerms terms) {
+        LedgerJob job = new LedgerJob(
+                done.id(),
+                new JobSource(submitter, terms, new RecordRef(done.id(), 0, Optional.empty())),
+                "",
+                done.ended());
+        job.status = Status.DONE;
+        job.ended = done.ended();
+        return job;
+    }
+
+    void waitFor(long time) {
+        status = Status.WAITING;
+        due = time;
+        isReady = time == 0;
+    }
+
+    /** Returns its weight without its steps and errors. */
+    int weight() {
+        return 96 + QueueSpace.weightOf(terms().key() + terms().group() + schedule + progress);
+    }
+
+    Optional<QueueId> key() {
+        return terms().keyOf(source.submitter());
+    }
+
+    boolean hasNoAttemptLeft() {
+        return attempts >= maxAttempts;
+    }
+
+    public boolean isOpen() {
+        return status == Status.WAITING || status == Status.RUNNING;
+    }
+
+    public Optional<RecordRef> step(String name) {
+        return steps.stream()
+                .filter(step -> step.name().equals(name))
+                .findFirst()
+                .map(Step::value);
+    }
+
+    public List<Step> steps() {
+        return List.copyOf(steps);
+    }
+
+    public List<Failure> failures() {
+        return List.copyOf(failures);
+    }
+
+    public JobTerms terms() {
+        return source.terms();
+    }
+
+    public QueueId id() {
+        return id;
+    }
+
+    public JobSource source() {
+        return source;
+    }
+
+    public String schedule() {
+        return schedule;
+    }
+
+    public long submitted() {
+        return submitted;
+    }
+
+    public Status status() {
+        return status;
+    }
+
+    public long due() {
+        return due;
+    }
+
+    public boolean isCancelling() {
+        return isCancelling;
+    }
+
+    public int attempts() {
+        return attempts;
+    }
+
+    public int maxAttempts() {
+        return maxAttempts;
+    }
+
+    public long token() {
+        return token;
+    }
+
+    /** Returns the writer that took it last. */
+    public Optional<WriterId> worker() {
+        return worker;
+    }
+
+    public String progress() {
+        return progress;
+    }
+
+    public long ended() {
+        return ended;
+    }
+
+    /** Returns the code with which it has failed or was cancelled. */
+    public String code() {
+        return code;
+    }
+
+    public Optional<RecordRef> result() {
+        return result;
+    }
+}

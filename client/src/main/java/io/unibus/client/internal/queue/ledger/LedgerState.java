@@ -1,0 +1,207 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.internal.queue.QueueSizes;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+
+/** The tables of a ledger, and the changes that keep them consistent. Outside this package it can only be read. */
+public final class LedgerState {
+    final QueueSizes sizes;
+    final long maxAge;
+    final QueueSpace space;
+
+    /** The open and failed jobs, oldest first. */
+    final Map<QueueId, LedgerJob> jobs = new LinkedHashMap<>();
+
+    final Map<QueueId, DoneJob> done = new LinkedHashMap<>();
+
+    /** The ids of jobs by the ids of their keys. */
+    final Map<QueueId, QueueId> keys = new HashMap<>();
+
+    final Map<String, LedgerService> services = new TreeMap<>();
+    final Map<String, LedgerSchedule> schedules = new TreeMap<>();
+    final Map<WriterId, LedgerWriter> writers = new LinkedHashMap<>();
+    final ArrayDeque<QueueCut> cuts = new ArrayDeque<>();
+
+    long position;
+    long link;
+    private long lastOrder;
+
+    LedgerState(HistoryPolicy policy) {
+        this.sizes = QueueSizes.of(policy);
+        this.maxAge = policy.maxAge().toMillis();
+        this.space = new QueueSpace(sizes);
+    }
+
+    LedgerService addService(String name) {
+        return services.computeIfAbsent(name, first -> {
+            space.add(LedgerService.WEIGHT);
+            return new LedgerService();
+        });
+    }
+
+    LedgerService serviceOf(LedgerJob job) {
+        return addService(job.terms().service());
+    }
+
+    /** Adds a job without steps and errors, and pins its frame. */
+    void add(LedgerJob job, int charge) {
+        space.add(job.weight());
+        space.pin(job.source().record().position(), charge);
+        job.key().ifPresent(key -> keys.put(key, job.id()));
+        serviceOf(job).jobs++;
+        append(job);
+    }
+
+    /** Makes a job the youngest. */
+    void append(LedgerJob job) {
+        jobs.remove(job.id());
+        jobs.put(job.id(), job);
+        job.order = ++lastOrder;
+        if (job.isOpen()) {
+            serviceOf(job).open(job);
+        }
+    }
+
+    void add(LedgerJob job, LedgerJob.Step step, int charge) {
+        job.steps.add(step);
+        space.add(step.weight());
+        space.pin(step.value().position(), charge);
+    }
+
+    void add(LedgerJob job, LedgerJob.Failure failure) {
+        job.failures.add(failure);
+        space.add(failure.weight());
+    }
+
+    void add(LedgerSchedule schedule, int charge) {
+        space.add(schedule.weight());
+        space.pin(schedule.source().record().position(), charge);
+        schedules.put(schedule.name(), schedule);
+    }
+
+    void add(DoneJob job) {
+        done.put(job.id(), job);
+        job.key().ifPresent(key -> keys.put(key, job.id()));
+        if (done.size() > sizes.doneJobs()) {
+            drop(done.values().iterator().next());
+        }
+    }
+
+    /** Removes a job that has ended. */
+    void drop(LedgerJob job) {
+        jobs.remove(job.id());
+        job.key().ifPresent(keys::remove);
+        serviceOf(job).jobs--;
+        space.add(-job.weight());
+        space.unpin(job.source().record().position());
+        job.failures.forEach(failure -> space.add(-failure.weight()));
+        for (LedgerJob.Step step : job.steps) {
+            space.add(-step.weight());
+            space.unpin(step.value().position());
+        }
+    }
+
+    void drop(LedgerSchedule schedule) {
+        schedules.remove(schedule.name());
+        space.add(-schedule.weight());
+        space.unpin(schedule.source().record().position());
+    }
+
+    void drop(DoneJob job) {
+        done.remove(job.id());
+        job.key().ifPresent(keys::remove);
+    }
+
+    /** Returns the ids of the stored files that it needs, ascending. */
+    List<String> files() {
+        Set<String> files = new TreeSet<>();
+        Consumer<Optional<QueueId>> add = file -> file.ifPresent(id -> files.add(id.toString()));
+        schedules
+                .values()
+                .forEach(schedule -> add.accept(schedule.source().record().file()));
+        done.values().forEach(job -> add.accept(job.file()));
+        for (LedgerJob job : jobs.values()) {
+            add.accept(job.source().record().file());
+            job.steps.forEach(step -> add.accept(step.value().file()));
+        }
+        return List.copyOf(files);
+    }
+
+    /** Returns the earliest end of a job that a sweep can drop. */
+    public OptionalLong oldestEnd() {
+        return LongStream.concat(
+                        jobs.values().stream().filter(job -> !job.isOpen()).mapToLong(LedgerJob::ended),
+                        done.values().stream().mapToLong(DoneJob::ended))
+                .min();
+    }
+
+    /** Returns the position of the last frame that was applied. */
+    public long position() {
+        return position;
+    }
+
+    /** Returns the highest link that a counted batch has named. */
+    public long link() {
+        return link;
+    }
+
+    public QueueCut oldestCut() {
+        return cuts.getFirst();
+    }
+
+    public QueueCut lastCut() {
+        return cuts.getLast();
+    }
+
+    public QueueSpace space() {
+        return space;
+    }
+
+    /** Returns the open and failed jobs, oldest first. */
+    public Collection<LedgerJob> jobs() {
+        return Collections.unmodifiableCollection(jobs.values());
+    }
+
+    public Optional<LedgerJob> job(QueueId id) {
+        return Optional.ofNullable(jobs.get(id));
+    }
+
+    public Optional<DoneJob> doneJob(QueueId id) {
+        return Optional.ofNullable(done.get(id));
+    }
+
+    public Map<String, LedgerService> services() {
+        return Collections.unmodifiableMap(services);
+    }
+
+    public Map<String, LedgerSchedule> schedules() {
+        return Collections.unmodifiableMap(schedules);
+    }
+
+    public Collection<LedgerWriter> writers() {
+        return Collections.unmodifiableCollection(writers.values());
+    }
+
+    /** Returns a writer; one without batches and jobs if it is unknown. */
+    public LedgerWriter writer(WriterId id) {
+        LedgerWriter known = writers.get(id);
+        return known == null ? new LedgerWriter(id) : known;
+    }
+}

@@ -1,0 +1,157 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.digest.Sha256Digest;
+import io.unibus.protocol.internal.queue.CheckpointManifest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** Decides which batches of a log count, applies them, and makes the cuts. */
+public final class QueueLedger {
+    private static final int MOST_CUTS = 16;
+
+    /** More than a stream stores beside a frame. */
+    private static final int FRAME_OVERHEAD = 256;
+
+    /** The bytes that cost a reader about as much as one signature. */
+    private static final int FRAME_EFFORT = 8_192;
+
+    private static final long LEAST_CUT_EFFORT = 4 << 20;
+    private static final int DONE_JOB_WEIGHT = 48;
+
+    /** The members of the room after each link that a batch names. */
+    public interface MemberRoles {
+        Optional<MemberRole> roleOf(Endpoint endpoint, long link);
+    }
+
+    /** The answers to the question whether the batch of a frame counts. */
+    public enum Admission {
+        COUNTED,
+        /** There is none, it is a repeat, its cut is too old, or its sender is no member. */
+        REFUSED,
+        /** It names a recent cut that this ledger has not made, so its sender has another state. */
+        OTHER_STATE
+    }
+
+    /**
+     * The effect of one frame.
+     *
+     * @param verdicts one for each record of a batch that counts
+     * @param ended the jobs that it has ended
+     * @param cut the state after it, if a cut follows it
+     */
+    public record FrameEffect(
+            Admission admission, List<RecordVerdict> verdicts, List<LedgerJob> ended, Optional<LedgerSnapshot> cut) {}
+
+    private final LedgerState state;
+    private final MemberRoles members;
+    private long chargesSinceCut;
+
+    private QueueLedger(LedgerState state, MemberRoles members) {
+        this.state = state;
+        this.members = members;
+    }
+
+    /** Returns the ledger before the first frame. */
+    public static QueueLedger empty(HistoryPolicy policy, MemberRoles members) {
+        LedgerState state = new LedgerState(policy);
+        state.cuts.add(QueueCut.FIRST);
+        return new QueueLedger(state, members);
+    }
+
+    /**
+     * Returns the ledger after a cut.
+     *
+     * @throws MalformedException when the bytes are no state
+     */
+    public static QueueLedger decode(HistoryPolicy policy, MemberRoles members, byte[] encoded) {
+        LedgerState state = StateDecoder.decode(policy, encoded);
+        state.cuts.add(new QueueCut(state.position, QueueId.digestOf(encoded)));
+        return new QueueLedger(state, members);
+    }
+
+    public LedgerState state() {
+        return state;
+    }
+
+    /**
+     * Applies the frame at the next position.
+     *
+     * @param batch empty if the frame does not open, or has no well-formed batch
+     */
+    public FrameEffect apply(byte[] frame, Optional<QueueBatch> batch) {
+        int charge = frame.length + FRAME_OVERHEAD;
+        state.position++;
+        chargesSinceCut += charge;
+        Admission admission = batch.map(this::admit).orElse(Admission.REFUSED);
+        if (admission != Admission.COUNTED) {
+            return new FrameEffect(admission, List.of(), List.of(), cutIfDue(frame, false));
+        }
+        QueueBatch counted = batch.orElseThrow();
+        state.link = Math.max(state.link, counted.link());
+        BatchRules rules = new BatchRules(state, counted, roleOf(counted).orElseThrow() == MemberRole.OWNER, charge);
+        List<RecordVerdict> verdicts = rules.apply();
+        return new FrameEffect(
+                admission,
+                verdicts,
+                rules.ended(),
+                cutIfDue(frame, counted.records().contains(new QueueRecord.Sweep())));
+    }
+
+    private Optional<MemberRole> roleOf(QueueBatch batch) {
+        return members.roleOf(batch.writer().sender(), Math.max(state.link, batch.link()));
+    }
+
+    private Admission admit(QueueBatch batch) {
+        if (roleOf(batch).isEmpty()
+                || batch.cut().position() < state.oldestCut().position()) {
+            return Admission.REFUSED;
+        }
+        if (!state.cuts.contains(batch.cut())) {
+            return Admission.OTHER_STATE;
+        }
+        return batch.number() > state.writer(batch.writer()).lastBatch ? Admission.COUNTED : Admission.REFUSED;
+    }
+
+    private Optional<LedgerSnapshot> cutIfDue(byte[] frame, boolean isDemanded) {
+        long effort = chargesSinceCut + (state.position - state.lastCut().position()) * FRAME_EFFORT;
+        long weight = state.space.weight() + (long) state.done.size() * DONE_JOB_WEIGHT;
+        boolean isDue = isDemanded
+                || chargesSinceCut >= state.sizes.logBytes() / 8
+                || effort >= Math.max(LEAST_CUT_EFFORT, 4 * weight);
+        return isDue ? Optional.of(cut(frame)) : Optional.empty();
+    }
+
+    private LedgerSnapshot cut(byte[] frame) {
+        while (state.cuts.size() >= MOST_CUTS) {
+            state.cuts.remove();
+        }
+        // A repeat of such a writer's batch names a cut that no longer counts.
+        long oldest = state.oldestCut().position();
+        state.writers.values().removeIf(writer -> writer.held().isEmpty() && writer.lastPosition <= oldest);
+        byte[] encoded = StateEncoder.encode(state);
+        String digest = hexDigestOf(encoded);
+        state.cuts.add(new QueueCut(state.position, QueueId.parse(digest)));
+        chargesSinceCut = 0;
+        return new LedgerSnapshot(
+                new CheckpointManifest(
+                        state.position,
+                        hexDigestOf(frame),
+                        digest,
+                        List.copyOf(state.space.positions()),
+                        state.files()),
+                encoded);
+    }
+
+    private static String hexDigestOf(byte[] bytes) {
+        return HexFormat.of().formatHex(Sha256Digest.of(bytes));
+    }
+}

@@ -1,0 +1,82 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.protocol.internal.queue.QueueSizes;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/** Counts the pinned frames and the weight of the state, and decides what still fits. */
+public final class QueueSpace {
+    /** The eighths of the limits up to which something is added. Jobs leave space for their steps and errors. */
+    static final int FOR_JOBS = 6;
+
+    static final int FOR_NOTES = 7;
+    static final int FOR_STEPS = 8;
+
+    private record Pin(int charge, int users) {}
+
+    private final QueueSizes sizes;
+    private final NavigableMap<Long, Pin> pins = new TreeMap<>();
+    private long pinned;
+    private long weight;
+
+    QueueSpace(QueueSizes sizes) {
+        this.sizes = sizes;
+    }
+
+    static int weightOf(String text) {
+        return text.getBytes(StandardCharsets.UTF_8).length;
+    }
+
+    boolean fits(int eighths, int added) {
+        return weight + added <= sizes.stateBytes() * eighths / 8;
+    }
+
+    /** Returns whether something fits that pins a frame. One that is pinned already costs nothing. */
+    boolean fits(int eighths, int added, long position, int charge) {
+        return fits(eighths, added) && (pins.containsKey(position) || pinned + charge <= sizes.budget() * eighths / 8);
+    }
+
+    void add(int added) {
+        weight += added;
+    }
+
+    void pin(long position, int charge) {
+        Pin before = pins.get(position);
+        pinned += before == null ? charge : 0;
+        pins.put(position, before == null ? new Pin(charge, 1) : new Pin(before.charge(), before.users() + 1));
+    }
+
+    void unpin(long position) {
+        Pin before = Objects.requireNonNull(pins.get(position));
+        if (before.users() == 1) {
+            pinned -= before.charge();
+            pins.remove(position);
+        } else {
+            pins.put(position, new Pin(before.charge(), before.users() - 1));
+        }
+    }
+
+    long weight() {
+        return weight;
+    }
+
+    /** Returns the pinned positions, ascending. */
+    public NavigableSet<Long> positions() {
+        return Collections.unmodifiableNavigableSet(pins.navigableKeySet());
+    }
+
+    /** Returns the charge of a pinned frame, which is above its length; 0 for any other. */
+    public int chargeOf(long position) {
+        Pin pin = pins.get(position);
+        return pin == null ? 0 : pin.charge();
+    }
+
+    /** Returns the used share of the space for jobs. */
+    public double fullness() {
+        return Math.max((double) pinned / sizes.budget(), (double) weight / sizes.stateBytes()) * 8 / FOR_JOBS;
+    }
+}

@@ -1,0 +1,142 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.client.internal.queue.record.QueueInput;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.message.MessageLimits;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Decodes the state of a ledger. A member may have made it up, so it refuses what the rules could not work on. */
+final class StateDecoder {
+    private final QueueInput in;
+    private final LedgerState state;
+    private final List<Endpoint> endpoints = new ArrayList<>();
+    private final List<String> services = new ArrayList<>();
+    private final Map<Long, Integer> charges = new HashMap<>();
+
+    private StateDecoder(HistoryPolicy policy, byte[] bytes) {
+        this.in = new QueueInput(ByteBuffer.wrap(bytes));
+        this.state = new LedgerState(policy);
+    }
+
+    /** @throws MalformedException when the bytes are no state */
+    static LedgerState decode(HistoryPolicy policy, byte[] bytes) {
+        return new StateDecoder(policy, bytes).read();
+    }
+
+    private LedgerState read() {
+        state.position = in.number();
+        state.link = in.number();
+        in.repeat(() -> state.cuts.add(new QueueCut(in.number(), in.id())));
+        in.repeat(this::writer);
+        in.repeat(this::service);
+        in.repeat(() -> charges.put(in.number(), in.count()));
+        in.repeat(this::schedule);
+        in.repeat(this::job);
+        in.repeat(() ->
+                state.add(new DoneJob(in.id(), in.optional(in::id), in.optional(in::id), in.number(), in.time())));
+        in.requireEnd();
+        return state;
+    }
+
+    private static void require(boolean condition, String otherwise) {
+        if (!condition) {
+            throw QueueInput.malformed(otherwise);
+        }
+    }
+
+    private <T> T shared(List<T> known, Supplier<T> reader) {
+        int rank = in.count(known.size());
+        if (rank == 0) {
+            known.add(reader.get());
+        }
+        return known.get((rank == 0 ? known.size() : rank) - 1);
+    }
+
+    private WriterId writerId() {
+        return new WriterId(shared(endpoints, in::endpoint), in.number());
+    }
+
+    private void writer() {
+        LedgerWriter writer = new LedgerWriter(writerId());
+        writer.lastBatch = in.number();
+        writer.lastPosition = in.number();
+        writer.notedJobs = in.count();
+        writer.notedSuspects = in.count();
+        state.writers.put(writer.id(), writer);
+    }
+
+    private void service() {
+        LedgerService service = state.addService(MessageLimits.requireService(shared(services, in::text)));
+        service.doneTotal = in.number();
+        service.failedTotal = in.number();
+        service.cancelledTotal = in.number();
+        service.lastEnded = in.time();
+        in.repeat(() -> service.rate.entries.add(new RateWindow.Entry(in.number(), in.count())));
+    }
+
+    private RecordRef reference() {
+        return new RecordRef(in.id(), in.number(), in.optional(in::id));
+    }
+
+    private int chargeOf(RecordRef record) {
+        int charge = charges.getOrDefault(record.position(), 0);
+        require(charge > 0 && record.position() <= state.position, "it needs a frame that is not pinned");
+        return charge;
+    }
+
+    private JobSource source() {
+        return new JobSource(
+                shared(endpoints, in::endpoint), JobTerms.read(shared(services, in::text), in), reference());
+    }
+
+    private void schedule() {
+        LedgerSchedule schedule = new LedgerSchedule(
+                QueueLimits.requireName("schedule", in.text()), in.text(), in.text(), in.time(), source());
+        state.add(schedule, chargeOf(schedule.source().record()));
+    }
+
+    private void job() {
+        JobSource source = source();
+        String schedule = in.text();
+        LedgerJob job = new LedgerJob(schedule.isEmpty() ? source.record().id() : in.id(), source, schedule, in.time());
+        require(!state.jobs.containsKey(job.id()), "it has a job twice");
+        job.status = StateEncoder.STATUS_CODES.get(in.count(StateEncoder.STATUS_CODES.size() - 1));
+        job.due = in.time();
+        job.isReady = in.flag();
+        job.isCancelling = in.flag();
+        job.hasStepped = in.flag();
+        job.attempts = in.count();
+        job.maxAttempts = in.count();
+        job.token = in.number();
+        job.tolerance = in.count();
+        job.worker = in.optional(this::writerId);
+        job.progress = QueueLimits.requireProgress(in.text());
+        job.ended = in.time();
+        job.code = job.isOpen() ? in.text() : MessageLimits.requireCode(in.text());
+        state.add(job, chargeOf(source.record()));
+        if (job.status == LedgerJob.Status.RUNNING) {
+            require(
+                    job.attempts > 0
+                            && job.worker.filter(state.writers::containsKey).isPresent(),
+                    "a running job has no holder");
+            state.writer(job.worker.orElseThrow()).hold(job);
+        }
+        in.repeat(() -> {
+            LedgerJob.Step step = new LedgerJob.Step(in.text(), reference());
+            state.add(job, step, chargeOf(step.value()));
+        });
+        in.repeat(() -> state.add(
+                job, new LedgerJob.Failure(in.count(), in.time(), MessageLimits.requireCode(in.text()), in.text())));
+    }
+}

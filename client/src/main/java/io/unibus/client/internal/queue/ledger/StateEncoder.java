@@ -1,0 +1,118 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.Endpoint;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Encodes the state of a ledger. Equal states have equal bytes. */
+final class StateEncoder {
+    /** The states of the jobs in a ledger, by their codes. */
+    static final List<LedgerJob.Status> STATUS_CODES =
+            List.of(LedgerJob.Status.WAITING, LedgerJob.Status.RUNNING, LedgerJob.Status.FAILED);
+
+    private final QueueOutput out = new QueueOutput();
+    private final Map<Endpoint, Integer> endpoints = new HashMap<>();
+    private final Map<String, Integer> services = new HashMap<>();
+
+    private StateEncoder() {}
+
+    static byte[] encode(LedgerState state) {
+        return new StateEncoder().write(state);
+    }
+
+    private byte[] write(LedgerState state) {
+        return out.number(state.position)
+                .number(state.link)
+                .list(state.cuts, cut -> out.number(cut.position()).id(cut.id()))
+                .list(state.writers.values(), this::writer)
+                .list(state.services.entrySet(), service -> service(service.getKey(), service.getValue()))
+                .list(state.space.positions(), position -> out.number(position).number(state.space.chargeOf(position)))
+                .list(state.schedules.values(), this::schedule)
+                .list(state.jobs.values(), this::job)
+                .list(state.done.values(), this::doneJob)
+                .toBytes();
+    }
+
+    private <T> void shared(Map<T, Integer> ranks, T value, Consumer<T> writer) {
+        Integer rank = ranks.putIfAbsent(value, ranks.size() + 1);
+        out.number(rank == null ? 0 : rank);
+        if (rank == null) {
+            writer.accept(value);
+        }
+    }
+
+    private void writerId(WriterId writer) {
+        shared(endpoints, writer.sender(), out::endpoint);
+        out.number(writer.number());
+    }
+
+    private void writer(LedgerWriter writer) {
+        writerId(writer.id());
+        out.number(writer.lastBatch)
+                .number(writer.lastPosition)
+                .number(writer.notedJobs)
+                .number(writer.notedSuspects);
+    }
+
+    private void service(String name, LedgerService service) {
+        shared(services, name, out::text);
+        out.number(service.doneTotal)
+                .number(service.failedTotal)
+                .number(service.cancelledTotal)
+                .number(service.lastEnded);
+        out.list(service.rate.entries, entry -> out.number(entry.end()).number(entry.count()));
+    }
+
+    private void reference(RecordRef record) {
+        out.id(record.id()).number(record.position()).optional(record.file(), out::id);
+    }
+
+    private void source(JobSource source) {
+        shared(endpoints, source.submitter(), out::endpoint);
+        shared(services, source.terms().service(), out::text);
+        source.terms().write(out);
+        reference(source.record());
+    }
+
+    private void schedule(LedgerSchedule schedule) {
+        out.text(schedule.name()).text(schedule.cron()).text(schedule.zone()).number(schedule.next());
+        source(schedule.source());
+    }
+
+    private void job(LedgerJob job) {
+        source(job.source());
+        out.text(job.schedule());
+        if (!job.schedule().isEmpty()) {
+            out.id(job.id());
+        }
+        out.number(job.submitted()).number(STATUS_CODES.indexOf(job.status)).number(job.due);
+        out.flag(job.isReady).flag(job.isCancelling).flag(job.hasStepped);
+        out.number(job.attempts).number(job.maxAttempts).number(job.token).number(job.tolerance);
+        out.optional(job.worker, this::writerId)
+                .text(job.progress)
+                .number(job.ended)
+                .text(job.code);
+        out.list(job.steps, step -> {
+            out.text(step.name());
+            reference(step.value());
+        });
+        out.list(
+                job.failures,
+                failure -> out.number(failure.attempt())
+                        .number(failure.time())
+                        .text(failure.code())
+                        .text(failure.text()));
+    }
+
+    private void doneJob(DoneJob job) {
+        out.id(job.id())
+                .optional(job.key(), out::id)
+                .optional(job.file(), out::id)
+                .number(job.position())
+                .number(job.ended());
+    }
+}

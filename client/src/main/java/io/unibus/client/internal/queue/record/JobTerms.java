@@ -1,0 +1,54 @@
+package io.unibus.client.internal.queue.record;
+
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.message.JobRecord;
+import io.unibus.protocol.message.MessageLimits;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** The options of a job that the ledger keeps. An empty key or group means none. */
+public record JobTerms(String service, long leaseMillis, int attempts, int priority, String key, String group) {
+    public JobTerms {
+        MessageLimits.requireService(service);
+        JobRecord.requireLease(Duration.ofMillis(leaseMillis));
+        JobRecord.requireAttempts(attempts);
+        QueueLimits.requirePriority(priority);
+        if (!key.isEmpty()) {
+            JobRecord.requireKey(key);
+        }
+        if (!group.isEmpty()) {
+            QueueLimits.requireName("group", group);
+        }
+    }
+
+    /** Reads the values after the service. */
+    public static JobTerms read(String service, QueueInput in) {
+        return new JobTerms(
+                service, in.number(), in.count(), in.count() - QueueLimits.MOST_PRIORITY, in.text(), in.text());
+    }
+
+    /** Writes the values after the service. */
+    public void write(QueueOutput out) {
+        out.number(leaseMillis)
+                .number(attempts)
+                .number((long) priority + QueueLimits.MOST_PRIORITY)
+                .text(key)
+                .text(group);
+    }
+
+    public Optional<QueueId> keyOf(Endpoint submitter) {
+        return key.isEmpty()
+                ? Optional.empty()
+                : Optional.of(QueueId.digestOf(new QueueOutput()
+                        .text("unibus queue key v1")
+                        .endpoint(submitter)
+                        .text(service)
+                        .text(key)
+                        .toBytes()));
+    }
+
+    public long leaseNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(leaseMillis);
+    }
+}

@@ -1,0 +1,39 @@
+package io.unibus.client.internal.queue.record;
+
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallPart;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.message.JobRecord;
+import java.util.Optional;
+
+/**
+ * The content of a job, a step or a result. The array is not copied.
+ *
+ * @param file the stored file that the bytes describe; this version writes none
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record QueueContent(MessageType type, byte[] bytes, Optional<QueueId> file) {
+    public QueueContent {
+        JobRecord.requireContent(bytes);
+    }
+
+    public QueueContent(MessageType type, byte[] bytes) {
+        this(type, bytes, Optional.empty());
+    }
+
+    static QueueContent read(QueueInput in) {
+        return new QueueContent(new MessageType(in.text()), in.bytes(), in.optional(in::id));
+    }
+
+    void write(QueueOutput out) {
+        out.text(type.value()).bytes(bytes).optional(file, out::id);
+    }
+
+    /** @throws CallException when it is a stored file */
+    public CallPart toPart() {
+        if (file.isPresent()) {
+            throw new CallException(CallException.TOO_LARGE, "the content is a stored file: use a newer unibus");
+        }
+        return new CallPart(type, bytes);
+    }
+}

@@ -1,0 +1,84 @@
+package io.unibus.client.internal.queue.record;
+
+import io.unibus.client.ProblemException;
+import io.unibus.protocol.MalformedException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+
+/** The ranges of a queue's options. A method that requires something throws {@link MalformedException}, or returns its argument. */
+public final class QueueLimits {
+    public static final int MOST_STEPS = 1_000;
+    public static final int MOST_PROGRESS_BYTES = 256;
+    public static final int MOST_PRIORITY = 1_000_000;
+    public static final int MOST_RATE = 1_000_000;
+
+    /** The end of the year 9999, in milliseconds since 1970. */
+    public static final long LAST_TIME = 253_402_300_799_999L;
+
+    private static final Duration LONGEST = Duration.ofDays(3_650);
+    private static final Duration SHORTEST = Duration.ofMillis(1);
+
+    private QueueLimits() {}
+
+    /** Returns the refusal of something that a room with history cannot do. */
+    public static ProblemException needsQueue(String what) {
+        return new ProblemException(
+                409,
+                "room-not-a-queue",
+                "Only a queue has " + what
+                        + ". Create one with `unibus room create NAME --queue`, and submit the jobs there.");
+    }
+
+    public static Duration requireDelay(Duration delay) {
+        if (delay.isNegative() || delay.compareTo(LONGEST) > 0) {
+            throw new MalformedException("delay", "a delay is from 0 to 3650 days");
+        }
+        return delay;
+    }
+
+    /** Requires a time limit, a backoff or the period of a rate limit. */
+    public static Duration requirePeriod(String what, Duration period) {
+        if (period.compareTo(SHORTEST) < 0 || period.compareTo(LONGEST) > 0) {
+            throw new MalformedException(what, "its duration is from 1 ms to 3650 days");
+        }
+        return period;
+    }
+
+    public static Instant requireTime(Instant time) {
+        if (time.isBefore(Instant.EPOCH) || time.isAfter(Instant.ofEpochMilli(LAST_TIME))) {
+            throw new MalformedException("time", "the time of a job lies in the years 1970 to 9999");
+        }
+        return time;
+    }
+
+    public static int requirePriority(int priority) {
+        if (priority < -MOST_PRIORITY || priority > MOST_PRIORITY) {
+            throw new MalformedException("priority", "a priority is from -1000000 to 1000000, not " + priority);
+        }
+        return priority;
+    }
+
+    public static int requireRate(int starts) {
+        if (starts < 1 || starts > MOST_RATE) {
+            throw new MalformedException("rate-limit", "it allows 1 to 1000000 starts in its period, not " + starts);
+        }
+        return starts;
+    }
+
+    /** Requires the name of a group, a step or a schedule, a cron line or a time zone. */
+    public static String requireName(String what, String name) {
+        boolean hasLoneSurrogate = name.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE);
+        if (name.isEmpty() || name.length() > 256 || hasLoneSurrogate) {
+            throw new MalformedException(what, "it must have 1 to 256 characters of Unicode");
+        }
+        return name;
+    }
+
+    public static String requireProgress(String text) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > MOST_PROGRESS_BYTES) {
+            throw new MalformedException("progress", "it has at most 256 bytes: store larger values as steps");
+        }
+        return text;
+    }
+}

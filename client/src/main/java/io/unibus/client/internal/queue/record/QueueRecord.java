@@ -1,0 +1,114 @@
+package io.unibus.client.internal.queue.record;
+
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.message.MessageLimits;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+
+/** A record of a queue. Times and durations are milliseconds. Constructors throw {@link MalformedException}. */
+public sealed interface QueueRecord {
+    /** A record about the attempt that has this token. */
+    sealed interface OfAttempt extends QueueRecord {
+        QueueId job();
+
+        long token();
+    }
+
+    /** A record that only the job's submitter and the room's owners may write. */
+    sealed interface Control extends QueueRecord {
+        QueueId job();
+    }
+
+    /** A new job. A due time or a time limit of 0 means none. */
+    record Submit(
+            JobTerms terms, long due, long timeLimit, long backoff, Map<String, String> headers, QueueContent content)
+            implements QueueRecord {
+        public Submit {
+            QueueLimits.requireDelay(Duration.ofMillis(timeLimit));
+            QueueLimits.requirePeriod("backoff", Duration.ofMillis(backoff));
+            headers = Map.copyOf(MessageLimits.requireHeaders(headers));
+        }
+    }
+
+    /** A request for further jobs. No allowed submitter means all, and 0 starts mean no rate limit. */
+    record Take(String service, int slots, Set<Endpoint> allowed, int starts, long period) implements QueueRecord {
+        public Take {
+            MessageLimits.requireService(service);
+            MessageLimits.requireCapacity(slots);
+            QueueLimits.requireDelay(Duration.ofMillis(period));
+        }
+
+        public boolean allows(Endpoint submitter) {
+            return allowed.isEmpty() || allowed.contains(submitter);
+        }
+    }
+
+    record Done(QueueId job, long token, QueueContent result) implements OfAttempt {}
+
+    /** The error of an attempt, with the time of the next one. */
+    record Fail(QueueId job, long token, String code, String text, boolean isFinal, long due) implements OfAttempt {
+        public Fail {
+            MessageLimits.requireCode(code);
+            if (text.length() > MessageLimits.MAX_TEXT_LENGTH) {
+                throw QueueInput.malformed("the text of an error is too long");
+            }
+        }
+    }
+
+    /** The end of an attempt that does not count: a sleep or an orderly stop. */
+    record Release(QueueId job, long token, long due) implements OfAttempt {}
+
+    /** The end of an attempt whose holder was silent after this batch. */
+    record Evict(QueueId job, long token, long lastBatch) implements OfAttempt {}
+
+    record Step(QueueId job, long token, String name, QueueContent value) implements OfAttempt {
+        public Step {
+            QueueLimits.requireName("step", name);
+        }
+    }
+
+    record Progress(QueueId job, long token, String text) implements OfAttempt {
+        public Progress {
+            QueueLimits.requireProgress(text);
+        }
+    }
+
+    record Cancel(QueueId job) implements Control {}
+
+    record Retry(QueueId job) implements Control {}
+
+    record Forget(QueueId job) implements Control {}
+
+    /** A schedule, whose first tick is the due time of its job. */
+    record Schedule(String name, String cron, String zone, Submit job) implements QueueRecord {
+        public Schedule {
+            QueueLimits.requireName("schedule", name);
+            QueueLimits.requireName("cron", cron);
+            QueueLimits.requireName("zone", zone);
+            if (!job.terms().key().isEmpty()) {
+                throw new MalformedException("schedule", "its jobs cannot have a key, since each tick makes a new one");
+            }
+        }
+    }
+
+    record Unschedule(String name) implements QueueRecord {
+        public Unschedule {
+            QueueLimits.requireName("schedule", name);
+        }
+    }
+
+    record Tick(String name, QueueId schedule, long time, long next) implements QueueRecord {
+        public QueueId job() {
+            return QueueId.digestOf(new QueueOutput()
+                    .text("unibus queue tick v1")
+                    .id(schedule)
+                    .number(time)
+                    .toBytes());
+        }
+    }
+
+    /** Drops what has ended too long ago, and makes a cut. */
+    record Sweep() implements QueueRecord {}
+}

@@ -1,0 +1,115 @@
+package io.unibus.client.internal.queue.record;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Encodes single records. */
+public final class QueueRecordCodec {
+    private QueueRecordCodec() {}
+
+    public static byte[] encode(QueueRecord record) {
+        QueueOutput out = new QueueOutput();
+        if (record instanceof QueueRecord.Submit job) {
+            writeJob(out.number(1), job);
+        } else if (record instanceof QueueRecord.Take take) {
+            out.number(2).text(take.service()).number(take.slots());
+            out.list(new TreeSet<>(take.allowed()), out::endpoint)
+                    .number(take.starts())
+                    .number(take.period());
+        } else if (record instanceof QueueRecord.Done done) {
+            done.result().write(begin(out, 3, done));
+        } else if (record instanceof QueueRecord.Fail fail) {
+            begin(out, 4, fail)
+                    .text(fail.code())
+                    .text(fail.text())
+                    .flag(fail.isFinal())
+                    .number(fail.due());
+        } else if (record instanceof QueueRecord.Release release) {
+            begin(out, 5, release).number(release.due());
+        } else if (record instanceof QueueRecord.Evict evict) {
+            begin(out, 6, evict).number(evict.lastBatch());
+        } else if (record instanceof QueueRecord.Step step) {
+            step.value().write(begin(out, 7, step).text(step.name()));
+        } else if (record instanceof QueueRecord.Progress progress) {
+            begin(out, 8, progress).text(progress.text());
+        } else if (record instanceof QueueRecord.Cancel cancel) {
+            out.number(9).id(cancel.job());
+        } else if (record instanceof QueueRecord.Retry retry) {
+            out.number(10).id(retry.job());
+        } else if (record instanceof QueueRecord.Forget forget) {
+            out.number(11).id(forget.job());
+        } else if (record instanceof QueueRecord.Schedule schedule) {
+            writeJob(out.number(12).text(schedule.name()).text(schedule.cron()).text(schedule.zone()), schedule.job());
+        } else if (record instanceof QueueRecord.Unschedule unschedule) {
+            out.number(13).text(unschedule.name());
+        } else if (record instanceof QueueRecord.Tick tick) {
+            out.number(14)
+                    .text(tick.name())
+                    .id(tick.schedule())
+                    .number(tick.time())
+                    .number(tick.next());
+        } else if (record instanceof QueueRecord.Sweep) {
+            out.number(15);
+        }
+        return out.toBytes();
+    }
+
+    private static QueueOutput begin(QueueOutput out, int type, QueueRecord.OfAttempt record) {
+        return out.number(type).id(record.job()).number(record.token());
+    }
+
+    private static void writeJob(QueueOutput out, QueueRecord.Submit job) {
+        job.terms().write(out.text(job.terms().service()));
+        out.number(job.due()).number(job.timeLimit()).number(job.backoff());
+        out.list(
+                new TreeMap<>(job.headers()).entrySet(),
+                header -> out.text(header.getKey()).text(header.getValue()));
+        job.content().write(out);
+    }
+
+    static QueueRecord read(QueueInput in) {
+        return switch (in.count()) {
+            case 1 -> readJob(in);
+            case 2 ->
+                new QueueRecord.Take(
+                        in.text(),
+                        in.count(),
+                        Set.copyOf(in.list(in::endpoint)),
+                        in.count(QueueLimits.MOST_RATE),
+                        in.number());
+            case 3 -> new QueueRecord.Done(in.id(), in.number(), QueueContent.read(in));
+            case 4 -> new QueueRecord.Fail(in.id(), in.number(), in.text(), in.text(), in.flag(), in.time());
+            case 5 -> new QueueRecord.Release(in.id(), in.number(), in.time());
+            case 6 -> new QueueRecord.Evict(in.id(), in.number(), in.number());
+            case 7 -> new QueueRecord.Step(in.id(), in.number(), in.text(), QueueContent.read(in));
+            case 8 -> new QueueRecord.Progress(in.id(), in.number(), in.text());
+            case 9 -> new QueueRecord.Cancel(in.id());
+            case 10 -> new QueueRecord.Retry(in.id());
+            case 11 -> new QueueRecord.Forget(in.id());
+            case 12 -> new QueueRecord.Schedule(in.text(), in.text(), in.text(), readJob(in));
+            case 13 -> new QueueRecord.Unschedule(in.text());
+            case 14 -> new QueueRecord.Tick(in.text(), in.id(), in.time(), in.time());
+            case 15 -> new QueueRecord.Sweep();
+            default -> throw QueueInput.malformed("it has an unknown type");
+        };
+    }
+
+    private static QueueRecord.Submit readJob(QueueInput in) {
+        return new QueueRecord.Submit(
+                JobTerms.read(in.text(), in),
+                in.time(),
+                in.number(),
+                in.number(),
+                readHeaders(in),
+                QueueContent.read(in));
+    }
+
+    private static Map<String, String> readHeaders(QueueInput in) {
+        Map<String, String> headers = new HashMap<>();
+        in.repeat(() -> headers.put(in.text(), in.text()));
+        return headers;
+    }
+}

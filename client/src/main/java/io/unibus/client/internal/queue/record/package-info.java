@@ -1,0 +1,5 @@
+/** The records of a queue, their limits and their encoding, as {@code docs/queue-ledger.md} specifies. No I/O. */
+@NullMarked
+package io.unibus.client.internal.queue.record;
+
+import org.jspecify.annotations.NullMarked;

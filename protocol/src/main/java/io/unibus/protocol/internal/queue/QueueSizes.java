@@ -1,0 +1,37 @@
+package io.unibus.protocol.internal.queue;
+
+import io.unibus.protocol.HistoryPolicy;
+
+/**
+ * The limits that follow from the size of a queue. They are rules of the ledger, and so never change.
+ *
+ * @param budget the room's {@code max_bytes}, which limits the pinned frames
+ */
+public record QueueSizes(long budget) {
+    private static final long LEAST_LOG_BYTES = 8L << 20;
+    private static final long MOST_STATE_BYTES = 128L << 20;
+
+    public static QueueSizes of(HistoryPolicy policy) {
+        return new QueueSizes(policy.maxBytes());
+    }
+
+    /** Returns the size at which the log discards new frames. */
+    public long logBytes() {
+        return Math.max(budget, LEAST_LOG_BYTES);
+    }
+
+    /** Returns the limit of the weight of the ledger's state. */
+    public long stateBytes() {
+        return Math.min(logBytes() / 4, MOST_STATE_BYTES);
+    }
+
+    /** Returns the number of done jobs whose key or file the ledger remembers. */
+    public long doneJobs() {
+        return stateBytes() / 128;
+    }
+
+    /** Returns the largest sealed checkpoint that a node must take. */
+    public long checkpointBytes() {
+        return 3 * stateBytes();
+    }
+}

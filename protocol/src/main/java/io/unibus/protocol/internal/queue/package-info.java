@@ -1,0 +1,5 @@
+/** The parts of a queue that nodes and clients both know, as {@code docs/queue-ledger.md} specifies. No part of it is API. */
+@NullMarked
+package io.unibus.protocol.internal.queue;
+
+import org.jspecify.annotations.NullMarked;
