@@ -4,6 +4,7 @@ import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
+import java.util.Optional;
 
 /**
  * Receives the events of a client that no message handler sees. Called on the client's threads; must not block. What a
@@ -116,6 +117,17 @@ public interface ClientListener {
      */
     default void onInvitation(RoomInvitation invitation) {
         ClientLog.info("an invitation to room {0} is waiting: join or leave the room", invitation.room());
+    }
+
+    /**
+     * Handles a checkpoint that differs from the log of its queue. This client replaces it with a right one.
+     *
+     * @param author the member that has signed it; empty if it has no valid signature, or only its manifest at the node differs
+     */
+    default void onFalseCheckpoint(RoomId room, Optional<Endpoint> author) {
+        ClientLog.warn(
+                "queue {0} has a false checkpoint by {1}: jobs can be lost or run again until its author is removed",
+                room, author.map(Endpoint::nkey).orElse("a member or a node"));
     }
 
     /** Handles a new connection to the bus, the first or a later one. */

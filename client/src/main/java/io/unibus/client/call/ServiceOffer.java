@@ -1,9 +1,12 @@
 package io.unibus.client.call;
 
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.message.MessageLimits;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -16,16 +19,27 @@ import java.util.Set;
 public final class ServiceOffer {
     private static final int DEFAULT_CONCURRENCY = 16;
 
+    /** The number of jobs that may start within any period of that length. */
+    public record StartRate(int starts, Duration period) {
+        public StartRate {
+            QueueLimits.requireRate(starts);
+            QueueLimits.requirePeriod("rate-limit", period);
+        }
+    }
+
     private final String name;
     private final String description;
     private final int concurrency;
     private final Set<Endpoint> allowed;
+    private final Optional<StartRate> rateLimit;
 
-    private ServiceOffer(String name, String description, int concurrency, Set<Endpoint> allowed) {
+    private ServiceOffer(
+            String name, String description, int concurrency, Set<Endpoint> allowed, Optional<StartRate> rateLimit) {
         this.name = MessageLimits.requireService(name);
         this.description = MessageLimits.requireDescription(description);
         this.concurrency = MessageLimits.requireCapacity(concurrency);
         this.allowed = allowed;
+        this.rateLimit = rateLimit;
     }
 
     /**
@@ -35,17 +49,17 @@ public final class ServiceOffer {
      * @throws MalformedException when it has another form, as do the options when their value is out of range
      */
     public static ServiceOffer named(String name) {
-        return new ServiceOffer(name, "", DEFAULT_CONCURRENCY, Set.of());
+        return new ServiceOffer(name, "", DEFAULT_CONCURRENCY, Set.of(), Optional.empty());
     }
 
     /** Sets what members see beside the name, at most 256 characters. */
     public ServiceOffer description(String text) {
-        return new ServiceOffer(name, text, concurrency, allowed);
+        return new ServiceOffer(name, text, concurrency, allowed, rateLimit);
     }
 
     /** Sets the number of handlers that run at once, from 1 to 1,024. A further call goes to another worker, or is {@code busy}. */
     public ServiceOffer concurrency(int handlers) {
-        return new ServiceOffer(name, description, handlers, allowed);
+        return new ServiceOffer(name, description, handlers, allowed, rateLimit);
     }
 
     /**
@@ -58,7 +72,24 @@ public final class ServiceOffer {
             throw new IllegalArgumentException(
                     "name at least one caller, or leave out allow(...) to serve all members");
         }
-        return new ServiceOffer(name, description, concurrency, Set.copyOf(List.of(callers)));
+        return new ServiceOffer(name, description, concurrency, Set.copyOf(List.of(callers)), rateLimit);
+    }
+
+    /**
+     * Limits the jobs of this service that start within a period, over all workers. Retries count too. Give each worker the same
+     * limit. It needs a queue, and is not for calls.
+     */
+    public ServiceOffer rateLimit(int starts, Duration period) {
+        return new ServiceOffer(name, description, concurrency, allowed, Optional.of(new StartRate(starts, period)));
+    }
+
+    public Optional<StartRate> rateLimit() {
+        return rateLimit;
+    }
+
+    /** Returns the members that are served; empty if all are. */
+    public Set<Endpoint> allowed() {
+        return allowed;
     }
 
     public String name() {

@@ -1,13 +1,18 @@
 package io.unibus.client.job;
 
 import io.unibus.client.CallException;
+import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
-/** One attempt at a job, as its handler sees it. */
+/** One attempt at a job, as its handler sees it. Outside a queue, progress, steps and sleeps fail as {@code room-not-a-queue}. */
 public interface IncomingJob {
     /** Returns the job's id. It is the same in each attempt, so a handler can use it to make an effect happen once. */
     String id();
@@ -33,12 +38,13 @@ public interface IncomingJob {
         return new String(bytes(), StandardCharsets.UTF_8);
     }
 
-    /** Returns whether this worker has lost the job although the handler has not returned. */
+    /** Returns whether the handler should stop: the job was cancelled, its time is over, or this worker has lost it. */
     boolean isCancelled();
 
     /**
      * Ends this attempt without an outcome, whatever the handler then returns or throws. The job goes on as if this worker had
-     * died: when the lease is over, its next attempt begins, or after the last one it is {@code abandoned}.
+     * died: when the lease is over, its next attempt begins, or after the last one it is {@code abandoned}. A queue
+     * does not wait for the lease.
      */
     void giveUp();
 
@@ -53,4 +59,70 @@ public interface IncomingJob {
      * @throws CallException {@code too-large} when it has more than {@link JobRequest#MAX_BYTES}
      */
     void reply(MessageType type, byte[] bytes);
+
+    /** Returns the headers of the request, by their names in lower case. */
+    default Map<String, String> headers() {
+        return Map.of();
+    }
+
+    /** Returns why {@link #isCancelled} is true. Its code is {@code time-limit} or {@code cancelled}. */
+    default Optional<CallException> cancellation() {
+        return isCancelled()
+                ? Optional.of(new CallException(CallException.CANCELLED, "this worker has lost the job"))
+                : Optional.empty();
+    }
+
+    /**
+     * Returns the job to its queue at no cost of an attempt, whatever the handler then returns or throws. A worker that is
+     * stopping calls it. Outside a queue it is the same as {@link #giveUp}.
+     */
+    default void handBack() {
+        giveUp();
+    }
+
+    /** Reports how far the job is, in at most 256 bytes. It does not block, and at most one report a second is stored. */
+    default void progress(String text) {
+        throw QueueLimits.needsQueue("progress");
+    }
+
+    /**
+     * Returns the stored value of a step, or runs the work and stores its value. Each step of a job needs a name of its own, also
+     * in a loop. If the worker dies before the value is stored, the work runs again.
+     */
+    default String step(String name, Callable<String> work) throws Exception {
+        Optional<CallPart> stored = findStep(name);
+        return stored.isPresent()
+                ? stored.get().text()
+                : storeStep(name, MessageType.TEXT, work.call().getBytes(StandardCharsets.UTF_8))
+                        .text();
+    }
+
+    /**
+     * Returns the value that this attempt or an earlier one has stored for a step.
+     *
+     * @throws CallException when this attempt was cancelled
+     */
+    default Optional<CallPart> findStep(String name) {
+        throw QueueLimits.needsQueue("steps");
+    }
+
+    /**
+     * Stores the value of a step unless it has one, and returns the one that counts. Waits until the queue has it, also through an
+     * outage, or until this attempt is cancelled.
+     *
+     * @throws CallException {@code too-large}; {@code queue-full}; {@code too-many-steps} after 1,000; or the {@link #cancellation}
+     */
+    default CallPart storeStep(String name, MessageType type, byte[] bytes) {
+        throw QueueLimits.needsQueue("steps");
+    }
+
+    /**
+     * Frees the worker for a time, at no cost of an attempt. After that time the handler runs again from its beginning, and this
+     * method returns. So put the work before it into steps. A sleep is a step too, and needs a name of its own.
+     *
+     * @throws JobSleepException to end the handler
+     */
+    default void sleep(String name, Duration duration) {
+        throw QueueLimits.needsQueue("sleeps");
+    }
 }

@@ -1,10 +1,18 @@
 package io.unibus.client.job;
 
 import io.unibus.client.CallException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** A job that the history has. Thread-safe. Dropping the handle, or giving up a wait, does not affect the job. */
+/**
+ * A job that its room has stored. Thread-safe. Dropping the handle, or giving up a wait, does not affect the job.
+ *
+ * <p>Only the submitter and the owners of a queue may cancel, retry or forget a job. Others get a {@link ProblemException} with
+ * {@code job-not-yours}. Outside a queue, these methods, {@link #details} and {@link #request} fail as {@code room-not-a-queue}.
+ */
 public interface JobHandle {
     /** Returns the id by which any member can {@link JobQueue#find} it. */
     String id();
@@ -16,7 +24,8 @@ public interface JobHandle {
      * Waits for the result.
      *
      * @throws CallException {@code deadline} when the limit has passed; {@code failed} or the handler's own code; {@code
-     *     abandoned} when each attempt has lost its worker; {@code expired} when the job has left the history without a result
+     *     abandoned} when each attempt has lost its worker; {@code expired} when the room no longer has the result;
+     *     in a queue also {@code cancelled} and {@code time-limit}
      */
     JobResult await(Duration limit);
 
@@ -25,4 +34,37 @@ public interface JobHandle {
      * does, and when the room is no longer used.
      */
     CompletableFuture<JobResult> result();
+
+    /** Returns whether the submission that returned this handle has found an earlier job with its key. */
+    default boolean isDuplicate() {
+        return false;
+    }
+
+    /** Returns its state in full, as far as this client has read the queue. */
+    default JobDetails details() {
+        throw QueueLimits.needsQueue("details of jobs");
+    }
+
+    /** Fetches its content and options. Returns empty when the job has ended, and the queue no longer has them. */
+    default Optional<JobRequest> request() {
+        throw QueueLimits.needsQueue("details of jobs");
+    }
+
+    /**
+     * Cancels the job, and returns false if it has ended before. A running job ends when its handler has stopped, and is done if
+     * its result was on its way already. A cancelled job frees its key.
+     */
+    default boolean cancel() {
+        throw QueueLimits.needsQueue("cancellation");
+    }
+
+    /** Gives a failed job all its attempts again, and returns false if it is not failed. It keeps its id, its steps and its errors. */
+    default boolean retry() {
+        throw QueueLimits.needsQueue("retries");
+    }
+
+    /** Drops a failed job and frees its key. Returns false if it is not failed. */
+    default boolean forget() {
+        throw QueueLimits.needsQueue("failed jobs to forget");
+    }
 }

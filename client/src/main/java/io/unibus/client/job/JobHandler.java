@@ -7,9 +7,11 @@ import io.unibus.client.ClientListener;
 @FunctionalInterface
 public interface JobHandler {
     /**
-     * Does a job, which is done when this returns and has failed for good when this throws. The thread is interrupted when this
-     * worker loses the job; the outcome of such an attempt does not count.
+     * Does a job, which is done when this returns. When this throws, a queue tries the job again after a backoff, and a room with
+     * history fails it for good. The thread is interrupted when the attempt {@linkplain IncomingJob#isCancelled is cancelled}; the
+     * outcome of such an attempt does not count.
      *
+     * @throws JobFailureException to fail for good, or to say when to try again
      * @throws CallException to give the job its code and text
      * @throws Exception to give the job {@code failed} and the exception's class; the exception itself goes to {@link
      *     ClientListener#onHandlerFailed}

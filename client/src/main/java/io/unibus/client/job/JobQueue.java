@@ -2,18 +2,24 @@ package io.unibus.client.job;
 
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.protocol.MalformedException;
+import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The jobs of a room. A job outlives its submitter, its workers and any node. It has one result, on which all members agree, but
  * its handler may run more than once. Each member can read each job and result. Thread-safe.
  *
  * <p>Methods that need the room's history wait until they have read it, and throw {@link UnreachableException} when no node
- * answers.
+ * answers. Those that need a queue throw a {@link ProblemException} with {@code room-not-a-queue} in a room with history.
  */
 public interface JobQueue {
     /** Submits text, like {@link #submit(JobRequest)}. */
@@ -26,14 +32,20 @@ public interface JobQueue {
      * has a job of this member with that service and key, it returns that job instead.
      *
      * @throws OutcomeUnknownException when it is unknown whether the job was stored; with a key, submitting again is safe
+     * @throws ProblemException {@code queue-full}; {@code room-not-a-queue} when an option needs a queue
      * @throws ClientException when it was not stored
      */
     JobHandle submit(JobRequest request);
 
-    /** Returns the job with an id, whoever submitted it; empty when the history does not have it. */
+    /**
+     * Returns the job with an id, whoever submitted it; empty when the room does not have it. In a queue, the first six or more
+     * characters of the id are enough, and open and failed jobs are searched first.
+     *
+     * @throws ProblemException {@code job-ambiguous} when several jobs match
+     */
     Optional<JobHandle> find(String id);
 
-    /** Returns the jobs of the history that this member can read, oldest first. */
+    /** Returns the open and the failed jobs of a queue, or all jobs of a history that this member can read, oldest first. */
     List<JobInfo> list();
 
     /** Works on the jobs of all members, 16 at once; see {@link #work(ServiceOffer, JobHandler)}. */
@@ -48,4 +60,64 @@ public interface JobQueue {
      * @throws IllegalStateException when this client offers that name in this room already, or 32 others
      */
     ServiceHandle work(ServiceOffer offer, JobHandler handler);
+
+    /** Returns whether the room is a queue, and not a room with history. */
+    default boolean isQueue() {
+        return false;
+    }
+
+    /**
+     * Stores jobs in their order, and returns when the room has them all. A queue takes many of them in one write.
+     *
+     * @throws BulkSubmitException at the first job that was not accepted
+     */
+    default List<JobHandle> submitAll(List<JobRequest> requests) {
+        List<JobHandle> accepted = new ArrayList<>();
+        try {
+            requests.forEach(request -> accepted.add(submit(request)));
+        } catch (ClientException e) {
+            throw new BulkSubmitException(accepted, e);
+        }
+        return accepted;
+    }
+
+    /**
+     * Returns at most {@code limit} jobs in these phases. Open and failed jobs come first, oldest first. Done and cancelled ones
+     * follow, the latest first, and take longer to find. Needs a queue.
+     */
+    default List<JobDetails> list(Set<JobPhase> phases, int limit) {
+        throw QueueLimits.needsQueue("lists by state");
+    }
+
+    /** Counts the jobs. Needs a queue. */
+    default QueueStats stats() {
+        throw QueueLimits.needsQueue("statistics");
+    }
+
+    /**
+     * Stores a schedule, in place of one with that name. Each tick makes one job with an id of its own. Ticks that pass while no
+     * worker of the service runs make one job together. Needs a queue.
+     *
+     * @param cron five fields as in a crontab, or six with the seconds first
+     * @param request without a key, a delay or a time
+     * @throws MalformedException when the line is malformed or never ticks
+     * @throws ProblemException {@code queue-full}; {@code job-not-yours} unless this member is an owner or made the earlier one
+     */
+    default JobSchedule schedule(String name, String cron, ZoneId zone, JobRequest request) {
+        throw QueueLimits.needsQueue("schedules");
+    }
+
+    /** Returns the schedules, sorted by name. Needs a queue. */
+    default List<JobSchedule> schedules() {
+        throw QueueLimits.needsQueue("schedules");
+    }
+
+    /**
+     * Removes a schedule, and returns false if there is none. The jobs that it has made go on. Needs a queue.
+     *
+     * @throws ProblemException {@code job-not-yours} unless this member is an owner or made it
+     */
+    default boolean unschedule(String name) {
+        throw QueueLimits.needsQueue("schedules");
+    }
 }

@@ -1,13 +1,20 @@
 package io.unibus.client.job;
 
 import io.unibus.client.call.CallPart;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.MessageLimits;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The service, content and options of a job. Immutable: each option returns a new request.
@@ -23,18 +30,44 @@ public final class JobRequest {
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(60);
     private static final int DEFAULT_ATTEMPTS = 5;
 
-    private final String service;
-    private final CallPart body;
-    private final Optional<String> key;
-    private final Duration lease;
-    private final int attempts;
+    /** The values of a request. They change only before the request that holds them is made. */
+    private static final class Options {
+        CallPart body = new CallPart(MessageType.TEXT, new byte[0]);
+        Optional<String> key = Optional.empty();
+        Duration lease = DEFAULT_LEASE;
+        int attempts = DEFAULT_ATTEMPTS;
+        Optional<Duration> delay = Optional.empty();
+        Optional<Instant> at = Optional.empty();
+        int priority;
+        Optional<String> group = Optional.empty();
+        Optional<Duration> timeLimit = Optional.empty();
+        Optional<Duration> backoff = Optional.empty();
+        Map<String, String> headers = Map.of();
+    }
 
-    private JobRequest(String service, CallPart body, Optional<String> key, Duration lease, int attempts) {
+    private final String service;
+    private final Options options;
+
+    private JobRequest(String service, Options options) {
         this.service = service;
-        this.body = body;
-        this.key = key;
-        this.lease = lease;
-        this.attempts = attempts;
+        this.options = options;
+    }
+
+    private JobRequest with(Consumer<Options> change) {
+        Options next = new Options();
+        next.body = options.body;
+        next.key = options.key;
+        next.lease = options.lease;
+        next.attempts = options.attempts;
+        next.delay = options.delay;
+        next.at = options.at;
+        next.priority = options.priority;
+        next.group = options.group;
+        next.timeLimit = options.timeLimit;
+        next.backoff = options.backoff;
+        next.headers = options.headers;
+        change.accept(next);
+        return new JobRequest(service, next);
     }
 
     /**
@@ -44,12 +77,7 @@ public final class JobRequest {
      * @throws MalformedException when it has another form, as do the options when their value is out of range
      */
     public static JobRequest to(String service) {
-        return new JobRequest(
-                MessageLimits.requireService(service),
-                new CallPart(MessageType.TEXT, new byte[0]),
-                Optional.empty(),
-                DEFAULT_LEASE,
-                DEFAULT_ATTEMPTS);
+        return new JobRequest(MessageLimits.requireService(service), new Options());
     }
 
     /** Sets the content to text. */
@@ -59,16 +87,17 @@ public final class JobRequest {
 
     /** Sets the content to a copy of at most {@link #MAX_BYTES}. */
     public JobRequest bytes(MessageType type, byte[] bytes) {
-        return new JobRequest(
-                service, new CallPart(type, JobRecord.requireContent(bytes).clone()), key, lease, attempts);
+        return with(next ->
+                next.body = new CallPart(type, JobRecord.requireContent(bytes).clone()));
     }
 
     /**
-     * Names the job among those of this member for this service, in 1 to 256 characters. Submitting the key again, also after a restart, returns
-     * the first job as long as the history has it. Two processes that submit one key at the same moment may make two jobs.
+     * Names the job among those of this member for this service, in 1 to 256 characters. Submitting the key again, also after a
+     * restart, returns the first job as long as the room remembers it. In a room that is no queue, two processes that submit one
+     * key at the same moment may make two jobs.
      */
     public JobRequest key(String name) {
-        return new JobRequest(service, body, Optional.of(JobRecord.requireKey(name)), lease, attempts);
+        return with(next -> next.key = Optional.of(JobRecord.requireKey(name)));
     }
 
     /**
@@ -76,12 +105,58 @@ public final class JobRequest {
      * worker that lives renews its lease.
      */
     public JobRequest lease(Duration silence) {
-        return new JobRequest(service, body, key, JobRecord.requireLease(silence), attempts);
+        return with(next -> next.lease = JobRecord.requireLease(silence));
     }
 
-    /** Sets how many workers may be lost with the job before it fails as {@code abandoned}, from 1 to 1,000. */
+    /** Sets how often the job is tried, from 1 to 1,000. In a room that is no queue, only a lost worker leads to another attempt. */
     public JobRequest attempts(int most) {
-        return new JobRequest(service, body, key, lease, JobRecord.requireAttempts(most));
+        return with(next -> next.attempts = JobRecord.requireAttempts(most));
+    }
+
+    /** Lets the job wait for this long after its submission, in place of {@link #at(Instant)}. Needs a queue. */
+    public JobRequest delay(Duration wait) {
+        return with(next -> {
+            next.delay = Optional.of(QueueLimits.requireDelay(wait));
+            next.at = Optional.empty();
+        });
+    }
+
+    /** Lets the job wait until a time, in place of {@link #delay(Duration)}. A time in the past means now. Needs a queue. */
+    public JobRequest at(Instant time) {
+        return with(next -> {
+            next.at = Optional.of(QueueLimits.requireTime(time));
+            next.delay = Optional.empty();
+        });
+    }
+
+    /** Sets the priority, from -1,000,000 to 1,000,000. Higher ones start first, and the default is 0. Needs a queue. */
+    public JobRequest priority(int priority) {
+        return with(next -> next.priority = QueueLimits.requirePriority(priority));
+    }
+
+    /** Puts the job into a group of its service, whose jobs run one at a time and in the order of their submission. Needs a queue. */
+    public JobRequest group(String name) {
+        return with(next -> next.group = Optional.of(QueueLimits.requireName("group", name)));
+    }
+
+    /** Limits each run of the handler. After that time it is interrupted, and the attempt fails as {@code time-limit}. Needs a queue. */
+    public JobRequest timeLimit(Duration limit) {
+        return with(next -> next.timeLimit = Optional.of(QueueLimits.requirePeriod("time-limit", limit)));
+    }
+
+    /**
+     * Sets the delay after the first failed attempt, 1 s by default. Later delays double up to one hour, and each varies by a
+     * quarter. A first delay of more than an hour stays as it is. Needs a queue.
+     */
+    public JobRequest backoff(Duration first) {
+        return with(next -> next.backoff = Optional.of(QueueLimits.requirePeriod("backoff", first)));
+    }
+
+    /** Sets a header, such as {@code traceparent}, with the limits of {@link CallRequest#header}. Needs a queue. */
+    public JobRequest header(String name, String value) {
+        Map<String, String> headers = new HashMap<>(options.headers);
+        headers.put(name.toLowerCase(Locale.ROOT), value);
+        return with(next -> next.headers = Map.copyOf(MessageLimits.requireHeaders(headers)));
     }
 
     public String service() {
@@ -89,19 +164,47 @@ public final class JobRequest {
     }
 
     public CallPart body() {
-        return body;
+        return options.body;
     }
 
     public Optional<String> key() {
-        return key;
+        return options.key;
     }
 
     public Duration lease() {
-        return lease;
+        return options.lease;
     }
 
     public int attempts() {
-        return attempts;
+        return options.attempts;
+    }
+
+    public Optional<Duration> delay() {
+        return options.delay;
+    }
+
+    public Optional<Instant> at() {
+        return options.at;
+    }
+
+    public int priority() {
+        return options.priority;
+    }
+
+    public Optional<String> group() {
+        return options.group;
+    }
+
+    public Optional<Duration> timeLimit() {
+        return options.timeLimit;
+    }
+
+    public Optional<Duration> backoff() {
+        return options.backoff;
+    }
+
+    public Map<String, String> headers() {
+        return options.headers;
     }
 
     /** Returns the service, and never key or content. */

@@ -24,7 +24,10 @@ public final class JobRecordCodec {
 
     /** Returns whether messages of a type are records, well-formed or not. */
     public static boolean isRecord(MessageType type) {
-        return type.equals(JOB) || type.equals(CLAIM) || type.equals(DONE);
+        return type.equals(JOB)
+                || type.equals(CLAIM)
+                || type.equals(DONE)
+                || type.value().equals("unibus/queue");
     }
 
     public static FrameMessage encode(JobRecord record) {

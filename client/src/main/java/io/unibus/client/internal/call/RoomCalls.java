@@ -23,6 +23,7 @@ import io.unibus.client.internal.presence.PresenceWatchers;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.frame.InstanceKey;
 import io.unibus.protocol.message.Announcement;
@@ -198,6 +199,10 @@ public final class RoomCalls {
 
     /** Offers a service, and waits until that was announced, for some seconds at most. */
     public ServiceHandle serve(ServiceOffer offer, CallHandler handler) {
+        if (offer.rateLimit().isPresent()) {
+            throw new MalformedException(
+                    "rate-limit", "it applies to the jobs of a queue: limit calls by their concurrency");
+        }
         ServiceHandle service = whileOpen(() -> services.add(offer, handler));
         boolean unused = parts.runtime().await(this::hasSentAll, LINK_LIMIT);
         return service;

@@ -8,6 +8,7 @@ import io.unibus.client.RoomInvitation;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
+import java.util.Optional;
 
 /** Passes events to a program's listener, and logs what that throws, so that it does not end a room or the client. */
 public final class GuardedListener implements ClientListener {
@@ -89,6 +90,11 @@ public final class GuardedListener implements ClientListener {
     @Override
     public void onRekeyDue(RoomId room) {
         tell(() -> listener.onRekeyDue(room));
+    }
+
+    @Override
+    public void onFalseCheckpoint(RoomId room, Optional<Endpoint> author) {
+        tell(() -> listener.onFalseCheckpoint(room, author));
     }
 
     @Override

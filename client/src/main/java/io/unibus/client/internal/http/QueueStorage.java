@@ -1,0 +1,39 @@
+package io.unibus.client.internal.http;
+
+import io.unibus.client.ProblemException;
+import io.unibus.protocol.internal.queue.CheckpointManifest;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The checkpoints and the pinned frames of one queue at the nodes. Each call waits for its answer, and throws {@link
+ * UnreachableException} or {@link ProblemException} without one. Thread-safe.
+ */
+public interface QueueStorage {
+    /** The most positions in one call of {@link #frames}. */
+    int MOST_FRAMES = 128;
+
+    /**
+     * Returns the checkpoints after which the log has every frame, by ascending position. Once the log was trimmed, the first of
+     * them is at the position before its oldest frame.
+     */
+    List<StoredCheckpoint> checkpoints();
+
+    /** Returns the sealed state of a checkpoint; empty when it was dropped meanwhile. */
+    Optional<byte[]> read(StoredCheckpoint checkpoint);
+
+    /**
+     * Stores a checkpoint. It may be repeated.
+     *
+     * @throws ProblemException {@code checkpoint-stale} when the log does not have the manifest's frame at its position
+     */
+    void store(CheckpointManifest manifest, byte[] sealedState);
+
+    /**
+     * Returns frames from the log or from those that were kept. A position is left out only if its frame is certainly gone.
+     *
+     * @param positions ascending; their frames must have at most 2 MiB together
+     */
+    List<StoredFrame> frames(List<Long> positions);
+}

@@ -1,0 +1,37 @@
+package io.unibus.client.job;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The counts of a queue at one moment. Immutable. Only the library implements these interfaces, and they may gain methods. */
+public interface QueueStats {
+    /** The counts of one service. The totals begin anew when it has had no job for the room's {@code max_age}. */
+    interface ServiceStats {
+        String service();
+
+        long waiting();
+
+        long delayed();
+
+        long running();
+
+        /** Returns the number of failed jobs that the queue still has. */
+        long failed();
+
+        long doneTotal();
+
+        long failedTotal();
+
+        long cancelledTotal();
+
+        /** Returns the time since which the oldest waiting job is due. */
+        Optional<Instant> oldestWaiting();
+    }
+
+    /** Returns the services, sorted by name. */
+    List<ServiceStats> services();
+
+    /** Returns the share of the space for jobs that is used. At 1 and above, new jobs are refused as {@code queue-full}. */
+    double fullness();
+}
