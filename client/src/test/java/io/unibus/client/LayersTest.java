@@ -35,7 +35,7 @@ final class LayersTest {
             "receive",
             "presence",
             "call",
-            "job",
+            "job.history",
             "room");
 
     private static final int MOST_FILES = 55;

@@ -17,7 +17,7 @@ import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomRekeyer;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.ControlPlane;
-import io.unibus.client.internal.job.RoomJobs;
+import io.unibus.client.internal.job.history.RoomJobs;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.send.FrameSender;

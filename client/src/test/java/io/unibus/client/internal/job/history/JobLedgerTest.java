@@ -1,4 +1,4 @@
-package io.unibus.client.internal.job;
+package io.unibus.client.internal.job.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests the rules of {@code docs/jobs.md} with records that no honest client writes. */
+/** Tests the rules of {@code docs/job-records.md} with records that no honest client writes. */
 final class JobLedgerTest {
     private static final Endpoint ALICE = Identity.generate(new SecureRandom()).endpoint();
     private static final Endpoint BOB = Identity.generate(new SecureRandom()).endpoint();

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.job;
+package io.unibus.client.internal.job.history;
 
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.state.MessagePosition;

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.job;
+package io.unibus.client.internal.job.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.job;
+package io.unibus.client.internal.job.history;
 
 import io.unibus.client.CallException;
 import io.unibus.client.job.JobInfo;
