@@ -59,9 +59,12 @@ public final class RoomCommand extends BaseCommand {
                 "",
                 "Examples:",
                 "  unibus room create --name Alice team.chat",
-                "  unibus room create --history 168h --history-bytes 64M team.log"
+                "  unibus room create --history 168h --history-bytes 64M team.log",
+                "  unibus room create --queue team.jobs"
             })
     static final class Create extends RoomSubcommand {
+        private static final Duration QUEUE_AGE = Duration.ofDays(7);
+
         @Parameters(
                 arity = "0..1",
                 paramLabel = "SUBJECT",
@@ -73,18 +76,23 @@ public final class RoomCommand extends BaseCommand {
         private boolean unencrypted;
 
         @Option(
+                names = "--queue",
+                description = "Create a queue: a room for jobs, which keeps each job until it has ended.")
+        private boolean queue;
+
+        @Option(
                 names = "--history",
                 paramLabel = "AGE",
                 converter = ArgumentConverters.ToHistoryAge.class,
-                description = "How long to keep messages, such as 30m, 168h or 7d. Default: no history.")
+                description = "How long to keep messages, such as 30m, 168h or 7d. Default: no history, or 7d with --queue.")
         private @Nullable Duration history;
 
         @Option(
                 names = "--history-bytes",
                 paramLabel = "SIZE",
                 converter = ArgumentConverters.ToByteSize.class,
-                description = "With --history: maximum size, such as 64M; beyond it, the oldest messages are deleted."
-                        + " Default: ${DEFAULT-VALUE}.",
+                description = "With --history or --queue: maximum size, such as 64M. A full history deletes its oldest"
+                        + " messages, and a full queue refuses new jobs. Default: ${DEFAULT-VALUE}.",
                 defaultValue = "64M")
         private long historyBytes;
 
@@ -97,7 +105,11 @@ public final class RoomCommand extends BaseCommand {
 
         @Override
         protected void run(Identity identity, ControlPlaneClient client) {
-            if (history == null && spec.commandLine().getParseResult().hasMatchedOption("--history-bytes")) {
+            if (queue && unencrypted) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "a queue is always encrypted: leave out --unencrypted");
+            }
+            if (history == null && !queue && spec.commandLine().getParseResult().hasMatchedOption("--history-bytes")) {
                 throw new CommandLine.ParameterException(
                         spec.commandLine(),
                         "--history-bytes limits a history, and this room has none: give --history too, such as 7d");
@@ -110,6 +122,9 @@ public final class RoomCommand extends BaseCommand {
 
         private RoomPolicy policy() {
             RoomPolicy plain = new RoomPolicy(!unencrypted);
+            if (queue) {
+                return plain.withQueue(new HistoryPolicy(history == null ? QUEUE_AGE : history, historyBytes));
+            }
             return history == null ? plain : plain.withHistory(new HistoryPolicy(history, historyBytes));
         }
     }

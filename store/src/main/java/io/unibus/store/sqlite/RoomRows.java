@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class RoomRows {
     private static final String ROOM_COLUMNS =
             "SELECT room_id, subject, epoch, encrypted, owner, rekey_required, created_at, updated_at,"
-                    + " head_number, head_hash, history_seconds, history_bytes";
+                    + " head_number, head_hash, history_seconds, history_bytes, queue";
 
     static final String ALL_ROOMS = ROOM_COLUMNS + " FROM rooms ORDER BY room_id";
     static final String ALL_MEMBERS =
@@ -60,7 +60,7 @@ final class RoomRows {
     static Optional<RoomState> find(SqliteSession session, RoomId id) throws SQLException {
         Optional<Revised> room = session.first(
                 ROOM_COLUMNS + ", revision FROM rooms WHERE room_id = ?",
-                row -> new Revised(room(row), head(row, 9), row.getLong(13)),
+                row -> new Revised(room(row), head(row, 9), row.getLong(14)),
                 id.value());
         if (room.isEmpty()) {
             return Optional.empty();
@@ -97,7 +97,8 @@ final class RoomRows {
         Optional<HistoryPolicy> history = room.policy().history();
         session.update(
                 "INSERT INTO rooms (room_id, subject, epoch, encrypted, owner, rekey_required, created_at, updated_at,"
-                        + " history_seconds, history_bytes, revision) VALUES (?, ?, ?, ?, ?, ?, ?, ?, NULLIF(?, 0), NULLIF(?, 0), 1)",
+                        + " history_seconds, history_bytes, queue, revision)"
+                        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, NULLIF(?, 0), NULLIF(?, 0), ?, 1)",
                 room.roomId().value(),
                 room.subject().value(),
                 room.epoch().number(),
@@ -107,7 +108,8 @@ final class RoomRows {
                 room.createdAt().toEpochMilli(),
                 room.updatedAt().toEpochMilli(),
                 history.map(kept -> kept.maxAge().toSeconds()).orElse(0L),
-                history.map(HistoryPolicy::maxBytes).orElse(0L));
+                history.map(HistoryPolicy::maxBytes).orElse(0L),
+                flag(room.policy().isQueue()));
     }
 
     /**
@@ -189,7 +191,7 @@ final class RoomRows {
     static List<MemberRoom> ofMember(SqliteSession session, Endpoint endpoint, PageRequest<RoomId> page)
             throws SQLException {
         return session.list(
-                "SELECT room_id, subject, epoch, encrypted, role, history_seconds, history_bytes, joined_at"
+                "SELECT room_id, subject, epoch, encrypted, role, history_seconds, history_bytes, queue, joined_at"
                         + " FROM members JOIN rooms USING (room_id)"
                         + " WHERE endpoint = ? AND room_id > ? ORDER BY room_id LIMIT ?",
                 RoomRows::memberRoom,
@@ -241,14 +243,14 @@ final class RoomRows {
     }
 
     /**
-     * @param column the column with the age limit of the history, which is followed by the column with its size limit
+     * @param column the column with the age limit of the history, which is followed by its size limit and the queue flag
      */
     private static RoomPolicy policy(ResultSet row, int column) throws SQLException {
-        RoomPolicy policy = new RoomPolicy(row.getBoolean(4));
         long seconds = row.getLong(column);
-        return row.wasNull()
-                ? policy
-                : policy.withHistory(new HistoryPolicy(Duration.ofSeconds(seconds), row.getLong(column + 1)));
+        Optional<HistoryPolicy> history = row.wasNull()
+                ? Optional.empty()
+                : Optional.of(new HistoryPolicy(Duration.ofSeconds(seconds), row.getLong(column + 1)));
+        return new RoomPolicy(row.getBoolean(4), history, row.getBoolean(column + 2));
     }
 
     private static Member member(ResultSet row) throws SQLException {
@@ -289,7 +291,7 @@ final class RoomRows {
                 new Epoch(row.getLong(3)),
                 policy(row, 6),
                 MemberRole.parse(row.getString(5)),
-                Instant.ofEpochMilli(row.getLong(8)));
+                Instant.ofEpochMilli(row.getLong(9)));
     }
 
     /** Inserts a link and makes it the head of its room's chain. */

@@ -200,9 +200,6 @@ final class SqliteSchema {
     private static final List<String> FOLDED_HANDLES = List.of(
             "ALTER TABLE users ADD COLUMN folded_handle TEXT", "CREATE INDEX users_by_handle ON users (folded_handle)");
 
-    private static final String HAS_FOLDED_HANDLES =
-            "SELECT 1 FROM pragma_table_info('users') WHERE name = 'folded_handle'";
-
     /**
      * The invitations, each as its JSON; the other columns repeat what is searched for. The statements can run again,
      * since a node of 0.0 that ran during the upgrade may have reset the version.
@@ -218,6 +215,11 @@ final class SqliteSchema {
             "CREATE INDEX IF NOT EXISTS invitations_by_inviter ON invitations (inviter, id)",
             "CREATE INDEX IF NOT EXISTS invitations_by_expiry ON invitations (expires_at)");
 
+    /** Whether a room is a queue. */
+    private static final List<String> QUEUES = List.of("""
+            ALTER TABLE rooms ADD COLUMN queue INTEGER NOT NULL DEFAULT 0
+                CHECK (queue = 0 OR (queue = 1 AND encrypted = 1 AND history_seconds IS NOT NULL))""");
+
     private static final List<List<String>> MIGRATIONS = List.of(
             TABLES,
             Stream.concat(CHANGES.stream(), INSERTIONS.values().stream()).toList(),
@@ -225,7 +227,8 @@ final class SqliteSchema {
             HISTORIES,
             DELETED_ROOMS,
             FOLDED_HANDLES,
-            INVITATIONS);
+            INVITATIONS,
+            QUEUES);
 
     private SqliteSchema() {}
 
@@ -292,7 +295,14 @@ final class SqliteSchema {
         if (pending.contains(INVITATIONS)) {
             tables.append(", invitations (id, record) AS (SELECT NULL, NULL WHERE false)");
         }
+        if (!hasColumn(session, "rooms", "queue")) {
+            roomColumns.append(", NULL AS queue");
+        }
         return "WITH rooms AS (SELECT " + roomColumns + " FROM main.rooms)" + tables + " ";
+    }
+
+    private static boolean hasColumn(SqliteSession session, String table, String column) throws SQLException {
+        return session.exists("SELECT 1 FROM pragma_table_info(?) WHERE name = ?", table, column);
     }
 
     static boolean isCurrent(SqliteSession session) throws SQLException {
@@ -357,7 +367,9 @@ final class SqliteSchema {
         }
         List<String> migration = MIGRATIONS.get(version);
         // A unibus 0.0 that ran during the upgrade may have reset the version afterwards.
-        if (!migration.equals(FOLDED_HANDLES) || !session.exists(HAS_FOLDED_HANDLES)) {
+        boolean applied = (migration.equals(FOLDED_HANDLES) && hasColumn(session, "users", "folded_handle"))
+                || (migration.equals(QUEUES) && hasColumn(session, "rooms", "queue"));
+        if (!applied) {
             for (String statement : migration) {
                 session.execute(statement);
             }
