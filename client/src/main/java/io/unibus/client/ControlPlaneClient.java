@@ -3,7 +3,9 @@ package io.unibus.client;
 import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.HttpQueueStorage;
 import io.unibus.client.internal.http.NodeHttp;
+import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.RequestSigner;
 import io.unibus.client.internal.token.InviterAddress;
 import io.unibus.protocol.AddUserRequest;
@@ -440,6 +442,11 @@ public final class ControlPlaneClient {
         @Override
         public HistoryPage history(RoomId room, long after, int limit) {
             return ControlPlaneClient.this.history(room, after, limit);
+        }
+
+        @Override
+        public QueueStorage queue(RoomId room) {
+            return new HttpQueueStorage(http, room);
         }
     }
 }

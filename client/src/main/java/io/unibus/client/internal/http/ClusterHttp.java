@@ -109,6 +109,11 @@ public final class ClusterHttp {
         return tryNodes(node -> node.post(path));
     }
 
+    /** Sends a write that may be carried out twice, so that the next node is also tried when its outcome is unknown. */
+    byte[] postRepeatable(String path, String mediaType, byte[] body) {
+        return tryNodes(node -> node.repeatable("POST", path, body, mediaType).body());
+    }
+
     public void delete(String path, byte[] json) {
         tryNodes(node -> {
             node.delete(path, json);

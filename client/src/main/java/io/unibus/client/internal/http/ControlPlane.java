@@ -30,4 +30,7 @@ public interface ControlPlane {
 
     /** Returns a page of at most {@code limit} frames after a position. */
     HistoryPage history(RoomId room, long after, int limit);
+
+    /** Returns the storage of a queue, without a request. */
+    QueueStorage queue(RoomId room);
 }

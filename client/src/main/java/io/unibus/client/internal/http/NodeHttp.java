@@ -146,11 +146,16 @@ public final class NodeHttp {
 
     /** Sends a GET request for a media type. Without an answer it throws {@link UnreachableException}. */
     public HttpResponse<byte[]> fetch(String path, String mediaType) {
+        return repeatable("GET", path, NO_BODY, mediaType);
+    }
+
+    /** Sends a request that may be repeated. Without an answer it throws {@link UnreachableException}. */
+    HttpResponse<byte[]> repeatable(String method, String path, byte[] body, String mediaType) {
         try {
-            return exchange("GET", path, NO_BODY, mediaType);
+            return exchange(method, path, body, mediaType);
         } catch (OutcomeUnknownException e) {
             throw new UnreachableException(
-                    "no answer from " + url + " to GET " + path + " (" + HttpFailures.reason(e.getCause())
+                    "no answer from " + url + " to " + method + " " + path + " (" + HttpFailures.reason(e.getCause())
                             + "): see the node's log" + " and its " + url + "/readyz, then try again",
                     e);
         }
@@ -204,7 +209,7 @@ public final class NodeHttp {
                 .header("Accept", mediaType + ", application/problem+json")
                 .header(Headers.API_LEVEL, String.valueOf(ApiLevel.latest().number()));
         if (body.length > 0) {
-            request.header("Content-Type", JSON);
+            request.header("Content-Type", mediaType);
         }
         caller.ifPresent(signer -> signer.sign(request, method, uri, body));
         HttpResponse<byte[]> response = await(method, path, request.build());

@@ -31,7 +31,8 @@ public interface QueueStorage {
     void store(CheckpointManifest manifest, byte[] sealedState);
 
     /**
-     * Returns frames from the log or from those that were kept. A position is left out only if its frame is certainly gone.
+     * Returns frames from the log or from those that were kept. A position is left out only if its frame is certainly gone. A
+     * kept frame has no message id, and the time at which it was copied.
      *
      * @param positions ascending; their frames must have at most 2 MiB together
      */

@@ -3,6 +3,7 @@ package io.unibus.client.internal.bus;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
@@ -102,5 +103,10 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     public HistoryPage history(RoomId room, long after, int limit) {
         historyReads.incrementAndGet();
         return new HistoryPage(List.of(), 0, 0, 0);
+    }
+
+    @Override
+    public QueueStorage queue(RoomId room) {
+        throw new UnsupportedOperationException("these nodes have no queues");
     }
 }

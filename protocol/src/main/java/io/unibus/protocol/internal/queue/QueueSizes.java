@@ -34,4 +34,14 @@ public record QueueSizes(long budget) {
     public long checkpointBytes() {
         return 3 * stateBytes();
     }
+
+    /** Returns a limit for the pins of a manifest, and for its files. Each weighs at least 64, or belongs to a done job. */
+    public long manifestItems() {
+        return stateBytes() / 64 + doneJobs();
+    }
+
+    /** Returns the size of the largest manifest and sealed checkpoint together. */
+    public long uploadBytes() {
+        return checkpointBytes() + stateBytes() / 2;
+    }
 }
