@@ -89,10 +89,9 @@ final class AttemptRules {
     }
 
     private void evict(LedgerJob job, LedgerWriter holder) {
-        boolean wasSuspect = job.tolerance > 0;
-        int candidates = wasSuspect ? holder.notedSuspects : holder.notedJobs;
-        job.tolerance = wasSuspect ? Math.max(1, (candidates + 1) / 2) : FIRST_TOLERANCE;
-        if (candidates > 1 || job.hasStepped) {
+        boolean isBlamed = (holder.notedJobs <= 1 || job.tolerance == 1) && !job.hasStepped;
+        job.tolerance = job.tolerance > 0 ? Math.max(1, (holder.notedSuspects + 1) / 2) : FIRST_TOLERANCE;
+        if (!isBlamed) {
             job.maxAttempts++;
         }
         fail(job, CallException.ABANDONED, "", false, 0);

@@ -188,10 +188,7 @@ final class BatchRules {
         List.copyOf(state.jobs.keySet()).forEach(this::dropIfOld);
         List.copyOf(state.done.keySet()).forEach(this::dropIfOld);
         int before = state.services.size();
-        state.services
-                .values()
-                .removeIf(service ->
-                        service.jobs == 0 && isOld(service.lastEnded) && !service.rate.lastsBeyond(batch.time()));
+        state.services.values().removeIf(service -> service.jobs == 0 && isOld(service.idleSince(state.maxAge)));
         state.space.add((state.services.size() - before) * LedgerService.WEIGHT);
         return RecordVerdict.APPLIED;
     }

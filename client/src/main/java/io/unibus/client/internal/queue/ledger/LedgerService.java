@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
@@ -94,6 +95,11 @@ public final class LedgerService {
         }
     }
 
+    /** Returns the time from which its age counts once it has no jobs. It stays until its rate entries have ended. */
+    long idleSince(long maxAge) {
+        return Math.max(lastEnded, rate.lastEnd() - maxAge);
+    }
+
     private Backlog backlogOf(LedgerJob job) {
         return backlogs.computeIfAbsent(job.source().submitter(), first -> new Backlog());
     }
@@ -151,6 +157,11 @@ public final class LedgerService {
 
     /** Returns the time from which on a take would get a job; {@link Long#MAX_VALUE} if time alone does not bring one. */
     public long nextStart(QueueRecord.Take take, LedgerWriter writer) {
+        return nextStart(take, writer, QueueLimits.LAST_TIME);
+    }
+
+    /** Returns the time from which on a take would get a job; {@link Long#MAX_VALUE} if time alone does not bring one. */
+    public long nextStart(QueueRecord.Take take, LedgerWriter writer, long now) {
         if (writer.isReserved()) {
             return Long.MAX_VALUE;
         }
@@ -160,7 +171,7 @@ public final class LedgerService {
                 : first(allowed, backlog -> backlog.delayed, BY_DUE_TIME)
                         .map(LedgerJob::due)
                         .orElse(Long.MAX_VALUE);
-        return Math.max(due, rate.opensAt(take));
+        return Math.max(due, rate.opensAt(take, now));
     }
 
     /** Returns the number of ready jobs that a take allows. */

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** The tables of a ledger, and the changes that keep them consistent. Outside this package it can only be read. */
 public final class LedgerState {
@@ -144,11 +144,15 @@ public final class LedgerState {
         return List.copyOf(files);
     }
 
-    /** Returns the earliest end of a job that a sweep can drop. */
+    /** Returns the earliest end of a job or a service that a sweep can drop. */
     public OptionalLong oldestEnd() {
-        return LongStream.concat(
+        return Stream.of(
                         jobs.values().stream().filter(job -> !job.isOpen()).mapToLong(LedgerJob::ended),
-                        done.values().stream().mapToLong(DoneJob::ended))
+                        done.values().stream().mapToLong(DoneJob::ended),
+                        services.values().stream()
+                                .filter(service -> service.jobs == 0)
+                                .mapToLong(service -> service.idleSince(maxAge)))
+                .flatMapToLong(ends -> ends)
                 .min();
     }
 

@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Decides which batches of a log count, applies them, and makes the cuts. */
 public final class QueueLedger {
-    private static final int MOST_CUTS = 16;
+    static final int MOST_CUTS = 16;
 
     /** More than a stream stores beside a frame. */
     private static final int FRAME_OVERHEAD = 256;

@@ -8,16 +8,22 @@ import java.util.Iterator;
 final class RateWindow {
     private static final int RESOLUTION = 64;
 
+    /** Twice what one period needs. Only takes with ever longer periods reach it. */
+    static final int MOST_ENTRIES = 2 * RESOLUTION;
+
+    /** The most that two clocks differ which a node accepts, in milliseconds. */
+    private static final long CLOCK_SPREAD = 60_000;
+
     record Entry(long end, long count) {}
 
     final ArrayDeque<Entry> entries = new ArrayDeque<>();
 
-    /** Drops the entries that have ended, and returns how many jobs a take may get. */
+    /** Drops the entries that do not count, and returns how many jobs a take may get. */
     long allowance(QueueRecord.Take take, long now) {
         if (take.starts() == 0) {
             return take.slots();
         }
-        entries.removeIf(entry -> entry.end() <= now);
+        entries.removeIf(entry -> entry.end() <= now || isTooLate(entry, take, now));
         return Math.min(take.slots(), take.starts() - total());
     }
 
@@ -25,26 +31,38 @@ final class RateWindow {
         if (take.starts() == 0 || taken == 0) {
             return;
         }
-        long unit = take.period() / RESOLUTION + 1;
-        long end = (now + take.period() + unit - 1) / unit * unit;
-        Entry last = lastsBeyond(end - 1) ? entries.removeLast() : new Entry(end, 0);
-        entries.add(new Entry(last.end(), last.count() + taken));
+        long end = endOf(take, now);
+        boolean joinsLast = !entries.isEmpty() && (lastEnd() >= end || entries.size() == MOST_ENTRIES);
+        Entry last = joinsLast ? entries.removeLast() : new Entry(end, 0);
+        entries.add(new Entry(Math.max(end, last.end()), last.count() + taken));
     }
 
-    boolean lastsBeyond(long time) {
-        return !entries.isEmpty() && entries.getLast().end() > time;
+    private static long endOf(QueueRecord.Take take, long now) {
+        long unit = take.period() / RESOLUTION + 1;
+        return (now + take.period() + unit - 1) / unit * unit;
+    }
+
+    /** Returns whether an entry stems from a longer period or a wrong clock. It could stop the service for years. */
+    private static boolean isTooLate(Entry entry, QueueRecord.Take take, long now) {
+        return entry.end() > endOf(take, now + CLOCK_SPREAD);
+    }
+
+    /** Returns the end of the last entry, or 0. */
+    long lastEnd() {
+        return entries.isEmpty() ? 0 : entries.getLast().end();
     }
 
     /** Returns the time from which on a take may get a job. */
-    long opensAt(QueueRecord.Take take) {
-        long time = 0;
-        long left = take.starts() == 0 ? -1 : total();
-        for (Iterator<Entry> oldest = entries.iterator(); left >= take.starts() && oldest.hasNext(); ) {
-            Entry entry = oldest.next();
-            time = entry.end();
-            left -= entry.count();
+    long opensAt(QueueRecord.Take take, long now) {
+        long counted = 0;
+        for (Iterator<Entry> newest = entries.descendingIterator(); take.starts() > 0 && newest.hasNext(); ) {
+            Entry entry = newest.next();
+            counted += isTooLate(entry, take, now) ? 0 : entry.count();
+            if (counted >= take.starts()) {
+                return entry.end();
+            }
         }
-        return time;
+        return 0;
     }
 
     private long total() {

@@ -4,6 +4,7 @@ import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueInput;
 import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
@@ -11,6 +12,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.message.MessageLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,18 +33,20 @@ final class StateDecoder {
 
     /** @throws MalformedException when the bytes are no state */
     static LedgerState decode(HistoryPolicy policy, byte[] bytes) {
-        return new StateDecoder(policy, bytes).read();
+        LedgerState state = new StateDecoder(policy, bytes).read();
+        require(Arrays.equals(StateEncoder.encode(state), bytes), "it has a repeated, unused or misplaced part");
+        return state;
     }
 
     private LedgerState read() {
         state.position = in.number();
         state.link = in.number();
-        in.repeat(() -> state.cuts.add(new QueueCut(in.number(), in.id())));
+        in.repeat(this::cut);
         in.repeat(this::writer);
-        in.repeat(this::service);
+        repeatWithinWeight(this::service);
         in.repeat(() -> charges.put(in.number(), in.count()));
-        in.repeat(this::schedule);
-        in.repeat(this::job);
+        repeatWithinWeight(this::schedule);
+        repeatWithinWeight(this::job);
         in.repeat(() ->
                 state.add(new DoneJob(in.id(), in.optional(in::id), in.optional(in::id), in.number(), in.time())));
         in.requireEnd();
@@ -61,6 +65,23 @@ final class StateDecoder {
             known.add(reader.get());
         }
         return known.get((rank == 0 ? known.size() : rank) - 1);
+    }
+
+    private void cut() {
+        QueueCut cut = new QueueCut(in.number(), in.id());
+        boolean ascends = state.cuts.isEmpty() || state.lastCut().position() < cut.position();
+        state.cuts.add(cut);
+        require(
+                ascends && cut.position() < state.position && state.cuts.size() < QueueLedger.MOST_CUTS,
+                "its cuts are too many or out of order");
+    }
+
+    /** Reads a list whose items have a weight, and stops before they take more memory than a right state does. */
+    private void repeatWithinWeight(Runnable reader) {
+        in.repeat(() -> {
+            reader.run();
+            require(state.space.weight() <= state.sizes.stateBytes(), "it weighs more than the queue allows");
+        });
     }
 
     private WriterId writerId() {
@@ -82,7 +103,9 @@ final class StateDecoder {
         service.failedTotal = in.number();
         service.cancelledTotal = in.number();
         service.lastEnded = in.time();
-        in.repeat(() -> service.rate.entries.add(new RateWindow.Entry(in.number(), in.count())));
+        for (int left = in.count(RateWindow.MOST_ENTRIES); left > 0; left--) {
+            service.rate.entries.add(new RateWindow.Entry(in.number(), in.count(QueueLimits.MOST_RATE)));
+        }
     }
 
     private RecordRef reference() {
@@ -91,7 +114,9 @@ final class StateDecoder {
 
     private int chargeOf(RecordRef record) {
         int charge = charges.getOrDefault(record.position(), 0);
-        require(charge > 0 && record.position() <= state.position, "it needs a frame that is not pinned");
+        require(
+                charge > 0 && record.position() > 0 && record.position() <= state.position,
+                "it needs a frame that is not pinned");
         return charge;
     }
 
@@ -111,6 +136,13 @@ final class StateDecoder {
         String schedule = in.text();
         LedgerJob job = new LedgerJob(schedule.isEmpty() ? source.record().id() : in.id(), source, schedule, in.time());
         require(!state.jobs.containsKey(job.id()), "it has a job twice");
+        require(
+                schedule.isEmpty()
+                        || job.id()
+                                .equals(new QueueRecord.Tick(
+                                                schedule, source.record().id(), job.submitted(), 0)
+                                        .job()),
+                "the job of a tick has another id");
         job.status = StateEncoder.STATUS_CODES.get(in.count(StateEncoder.STATUS_CODES.size() - 1));
         job.due = in.time();
         job.isReady = in.flag();
@@ -132,11 +164,11 @@ final class StateDecoder {
                     "a running job has no holder");
             state.writer(job.worker.orElseThrow()).hold(job);
         }
-        in.repeat(() -> {
+        repeatWithinWeight(() -> {
             LedgerJob.Step step = new LedgerJob.Step(in.text(), reference());
             state.add(job, step, chargeOf(step.value()));
         });
-        in.repeat(() -> state.add(
+        repeatWithinWeight(() -> state.add(
                 job, new LedgerJob.Failure(in.count(), in.time(), MessageLimits.requireCode(in.text()), in.text())));
     }
 }

@@ -109,7 +109,11 @@ public final class QueueRecordCodec {
 
     private static Map<String, String> readHeaders(QueueInput in) {
         Map<String, String> headers = new HashMap<>();
-        in.repeat(() -> headers.put(in.text(), in.text()));
+        in.repeat(() -> {
+            if (headers.put(in.text(), in.text()) != null) {
+                throw QueueInput.malformed("it has a header twice");
+            }
+        });
         return headers;
     }
 }

@@ -1,0 +1,131 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.frame.MessageType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/** Draws batches of all records, most of which have an effect. The committed vectors depend on each draw. */
+final class RandomBatches {
+    private static final List<WriterId> WRITERS = List.of(TestLog.ALICE, TestLog.BOB, TestLog.CAROL);
+    private static final List<String> NAMES = List.of("a", "b", "\uff21", "\ud83d\ude00");
+    private static final List<String> SERVICES = List.of("work", "work", "mail");
+
+    private final TestLog log;
+    private final Random random;
+    private final List<QueueBatch> sent = new ArrayList<>();
+
+    RandomBatches(TestLog log, Random random) {
+        this.log = log;
+        this.random = random;
+    }
+
+    /** Moves the clock, also backwards, and returns a new or a repeated batch. */
+    QueueBatch next() {
+        if (!sent.isEmpty() && oneIn(20)) {
+            return oneOf(sent);
+        }
+        log.now += oneIn(200) ? TestLog.MAX_AGE : random.nextInt(1_500) - 500;
+        WriterId writer = oneIn(20) ? new WriterId(TestLog.BOB.sender(), random.nextInt(1_000)) : oneOf(WRITERS);
+        List<QueueRecord> records = new ArrayList<>();
+        for (int left = random.nextInt(6); left > 0; left--) {
+            records.add(record(writer));
+        }
+        QueueBatch batch = log.batch(writer, oneOf(List.copyOf(log.state().cuts)), records);
+        sent.add(batch);
+        return batch;
+    }
+
+    private QueueRecord record(WriterId writer) {
+        List<LedgerJob> jobs = List.copyOf(log.state().jobs());
+        List<LedgerJob> held = jobs.stream()
+                .filter(log.state().writer(writer).held()::contains)
+                .toList();
+        return switch (jobs.isEmpty() ? 0 : random.nextInt(10)) {
+            case 0 -> submit(oneIn(2) ? "key " + random.nextInt(20) : "");
+            case 1, 2 ->
+                new QueueRecord.Take(
+                        oneOf(SERVICES),
+                        1 + random.nextInt(4),
+                        oneIn(4) ? Set.of(oneOf(WRITERS).sender()) : Set.of(),
+                        random.nextInt(4),
+                        oneOf(List.of(1_000, 5_000, 600_000)));
+            case 3, 4, 5 -> ofAttempt(oneOf(held.isEmpty() ? jobs : held));
+            case 6, 7, 8 -> ofAnybody(oneOf(jobs));
+            default -> oneIn(10) ? new QueueRecord.Sweep() : ofSchedule(oneOf(NAMES));
+        };
+    }
+
+    private QueueRecord ofAttempt(LedgerJob job) {
+        long token = oneIn(10) ? 1 : job.token();
+        return switch (random.nextInt(5)) {
+            case 0 -> new QueueRecord.Done(job.id(), token, content());
+            case 1 -> new QueueRecord.Fail(job.id(), token, "failed", oneOf(NAMES), oneIn(5), due());
+            case 2 -> new QueueRecord.Release(job.id(), token, due());
+            case 3 -> new QueueRecord.Step(job.id(), token, oneOf(NAMES), content());
+            default -> new QueueRecord.Progress(job.id(), token, oneOf(NAMES));
+        };
+    }
+
+    private QueueRecord ofAnybody(LedgerJob job) {
+        return switch (random.nextInt(8)) {
+            case 0 -> new QueueRecord.Cancel(job.id());
+            case 1 -> new QueueRecord.Retry(job.id());
+            case 2 -> new QueueRecord.Forget(job.id());
+            case 3 -> new QueueRecord.Evict(job.id(), job.token(), 1);
+            default ->
+                new QueueRecord.Evict(
+                        job.id(),
+                        job.token(),
+                        log.state().writer(job.worker().orElse(TestLog.BOB)).lastBatch());
+        };
+    }
+
+    private QueueRecord ofSchedule(String name) {
+        LedgerSchedule old = log.state().schedules().get(name);
+        if (old == null || oneIn(3)) {
+            return new QueueRecord.Schedule(name, oneOf(List.of("* * * * *", "0 9 * * *")), "UTC", submit(""));
+        }
+        return oneIn(4)
+                ? new QueueRecord.Unschedule(name)
+                : new QueueRecord.Tick(name, old.source().record().id(), old.next(), due());
+    }
+
+    private QueueRecord.Submit submit(String key) {
+        JobTerms terms = new JobTerms(
+                oneOf(SERVICES),
+                1_000,
+                1 + random.nextInt(3),
+                random.nextInt(3) - 1,
+                key,
+                oneIn(3) ? oneOf(NAMES) : "");
+        return new QueueRecord.Submit(terms, due(), 0, 1_000, Map.of(), content());
+    }
+
+    private QueueContent content() {
+        return oneIn(5)
+                ? new QueueContent(MessageType.BYTES, new byte[0], Optional.of(new QueueId(random.nextLong(), 1)))
+                : TestLog.CONTENT;
+    }
+
+    private long due() {
+        return oneIn(2) ? 0 : log.now + random.nextInt(10_000);
+    }
+
+    private boolean oneIn(int times) {
+        return random.nextInt(times) == 0;
+    }
+
+    private <T> T oneOf(List<T> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+}

@@ -1,0 +1,129 @@
+package io.unibus.client.internal.queue.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.chain.TestPeer;
+import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** A ledger with its writers, without cryptography. Alice owns the room, and link 2 removes Carol. Each batch passes through its encoding. */
+final class TestLog {
+    static final HistoryPolicy POLICY = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
+    static final long MAX_AGE = POLICY.maxAge().toMillis();
+    static final WriterId ALICE = new WriterId(new TestPeer("alice").endpoint, 1);
+    static final WriterId BOB = new WriterId(new TestPeer("bob").endpoint, 2);
+    static final WriterId CAROL = new WriterId(new TestPeer("carol").endpoint, 3);
+    static final QueueContent CONTENT = new QueueContent(MessageType.TEXT, new byte[] {'h', 'i'});
+
+    QueueLedger ledger = QueueLedger.empty(POLICY, TestLog::roleOf);
+    long now = 1_800_000_000_000L;
+    long link = 1;
+
+    /** The stand-in for the next frames, whose length decides their charge. */
+    byte[] frame = new byte[256];
+
+    private long batches;
+
+    private static Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
+        return link > 1 && endpoint.equals(CAROL.sender())
+                ? Optional.empty()
+                : Optional.of(endpoint.equals(ALICE.sender()) ? MemberRole.OWNER : MemberRole.MEMBER);
+    }
+
+    static QueueLedger decode(byte[] state) {
+        return QueueLedger.decode(POLICY, TestLog::roleOf, state);
+    }
+
+    static QueueRecord.Submit job(int attempts, int priority, String key, String group, long due) {
+        return new QueueRecord.Submit(
+                new JobTerms("work", 30_000, attempts, priority, key, group), due, 0, 1_000, Map.of(), CONTENT);
+    }
+
+    static QueueRecord.Submit job(int attempts) {
+        return job(attempts, 0, "", "", 0);
+    }
+
+    static QueueRecord.Submit keyed(String key) {
+        return job(1, 0, key, "", 0);
+    }
+
+    LedgerState state() {
+        return ledger.state();
+    }
+
+    LedgerJob get(QueueId job) {
+        return state().job(job).orElseThrow();
+    }
+
+    QueueBatch batch(WriterId writer, QueueCut cut, List<? extends QueueRecord> records) {
+        List<byte[]> encoded = records.stream().map(QueueRecordCodec::encode).toList();
+        return QueueBatch.decode(QueueBatch.encode(writer, ++batches, cut, encoded), writer.sender(), link, now);
+    }
+
+    QueueLedger.FrameEffect apply(QueueBatch batch) {
+        return ledger.apply(frame, Optional.of(batch));
+    }
+
+    QueueLedger.FrameEffect write(WriterId writer, QueueRecord... records) {
+        return apply(batch(writer, state().lastCut(), List.of(records)));
+    }
+
+    RecordVerdict.Kind verdict(WriterId writer, QueueRecord record) {
+        return write(writer, record).verdicts().get(0).kind();
+    }
+
+    List<QueueId> jobsOf(WriterId writer, QueueRecord record) {
+        return write(writer, record).verdicts().get(0).jobs();
+    }
+
+    /** Submits a job as Bob. */
+    QueueId submit(QueueRecord.Submit job) {
+        return jobsOf(BOB, job).get(0);
+    }
+
+    /** Takes jobs as Carol. */
+    List<QueueId> take(int slots) {
+        return jobsOf(CAROL, new QueueRecord.Take("work", slots, Set.of(), 0, 0));
+    }
+
+    /** Submits a job, and has Carol take it. */
+    QueueId run(QueueRecord.Submit job) {
+        QueueId id = submit(job);
+        assertThat(take(1)).containsExactly(id);
+        return id;
+    }
+
+    void finish(QueueId job) {
+        write(CAROL, new QueueRecord.Done(job, get(job).token(), CONTENT));
+    }
+
+    void fail(QueueId job, long due) {
+        write(CAROL, new QueueRecord.Fail(job, get(job).token(), "failed", "why", false, due));
+    }
+
+    /** Evicts all jobs of Carol, one by one. */
+    void crash() {
+        LedgerWriter holder = state().writer(CAROL);
+        List.copyOf(holder.held())
+                .forEach(job -> write(ALICE, new QueueRecord.Evict(job.id(), job.token(), holder.lastBatch())));
+    }
+
+    LedgerSnapshot sweep() {
+        return write(ALICE, new QueueRecord.Sweep()).cut().orElseThrow();
+    }
+}
