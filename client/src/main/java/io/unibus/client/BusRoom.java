@@ -57,7 +57,7 @@ public final class BusRoom {
 
     /** Publishes text, like {@link #publish(MessageType, byte[])}. */
     public CompletableFuture<Receipt> publish(String text) {
-        return room.messages().publish(FrameMessage.ofText(text));
+        return room.publish(FrameMessage.ofText(text));
     }
 
     /**
@@ -76,7 +76,7 @@ public final class BusRoom {
      * @throws ClientException when the room is no longer used
      */
     public CompletableFuture<Receipt> publish(MessageType type, byte[] bytes) {
-        return room.messages().publish(FrameMessage.wrap(type, bytes));
+        return room.publish(FrameMessage.wrap(type, bytes));
     }
 
     /**

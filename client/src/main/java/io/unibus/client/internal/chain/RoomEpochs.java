@@ -84,6 +84,11 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         return chain.room();
     }
 
+    /** Returns the verified links from a number on. */
+    public List<RoomLink> storedLinks(long from) {
+        return chains.storedLinks(room(), from);
+    }
+
     public KnownChain chain() {
         return chain;
     }

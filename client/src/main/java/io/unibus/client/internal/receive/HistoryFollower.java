@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * frame by the rules for past frames, also one that the bus delivers, so all followers get the same messages whenever they read.
  * Thread-safe; closed by its creator. Its reader is called, and its futures are completed, without its lock.
  */
-public final class HistoryFollower {
+public final class HistoryFollower implements LaneFollower {
     /** The size of delivered frames that wait, beyond which further ones are read from the history. */
     private static final int MOST_WAITING_BYTES = 4 << 20;
 
@@ -92,7 +92,7 @@ public final class HistoryFollower {
                 runtime, ClientRuntime.Work.CALLS, ClientFailures.despiteRefusals(this::follow), onFailure);
     }
 
-    /** Handles a frame that the bus has delivered. Never blocks. */
+    @Override
     public void arrived(BusMessage message) {
         StoredFrame frame = new StoredFrame(
                 message.position(), message.storedAt().orElseGet(runtime::instant), message.id(), message.bytes());
@@ -108,14 +108,14 @@ public final class HistoryFollower {
         task.request();
     }
 
-    /** Handles the loss of the link, after which the history may be a restored one. */
+    @Override
     public synchronized void disconnected() {
         isBetweenLinks = true;
         liveSince = OptionalLong.empty();
         dropDelivered(Long.MAX_VALUE);
     }
 
-    /** Handles that the bus has granted the lane on a link. */
+    @Override
     public void granted() {
         synchronized (this) {
             isBetweenLinks = false;

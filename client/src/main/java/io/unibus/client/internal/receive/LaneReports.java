@@ -32,6 +32,10 @@ public final class LaneReports {
         listener.onLoss(new MessageLoss(room, cause, frames));
     }
 
+    public void falseCheckpoint(Optional<Endpoint> author) {
+        listener.onFalseCheckpoint(room, author);
+    }
+
     public void handlerFailed(Throwable failure) {
         listener.onHandlerFailed(room, failure);
     }

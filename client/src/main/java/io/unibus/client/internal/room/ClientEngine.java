@@ -17,7 +17,7 @@ import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomRekeyer;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.ControlPlane;
-import io.unibus.client.internal.job.history.RoomJobs;
+import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.send.FrameSender;
@@ -38,6 +38,9 @@ import java.util.function.Predicate;
 public final class ClientEngine {
     /** The time for which running handlers and unsent messages are waited for. */
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
+
+    /** The time after that in which a queue takes back the jobs that still run. */
+    private static final Duration HAND_BACK_LIMIT = Duration.ofSeconds(3);
 
     /** The time for the last task of each room, and again for the end of the threads. */
     private static final Duration END_LIMIT = Duration.ofSeconds(1);
@@ -190,15 +193,18 @@ public final class ClientEngine {
     /** Ends the client, or waits for the thread that does. */
     public void close() {
         if (!closing.compareAndSet(false, true)) {
-            waitQuietly(closed::isDone, DRAIN_LIMIT.plus(END_LIMIT.multipliedBy(2)));
+            waitQuietly(closed::isDone, DRAIN_LIMIT.plus(HAND_BACK_LIMIT).plus(END_LIMIT.multipliedBy(2)));
             return;
         }
         boolean interrupted = Thread.interrupted(); // an interrupt must not keep the client from closing everything
         try {
             List<JoinedRoom> rooms = directory.stop();
             callsOf(rooms).forEach(RoomCalls::leave);
-            rooms.forEach(room -> room.jobsIfBegun().ifPresent(RoomJobs::leave));
+            jobsOf(rooms).forEach(JobEngine::leave);
             waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), DRAIN_LIMIT);
+            interrupted |= Thread.interrupted();
+            jobsOf(rooms).forEach(JobEngine::handBack);
+            waitQuietly(() -> jobsOf(rooms).stream().allMatch(JobEngine::hasHandedBack), HAND_BACK_LIMIT);
             interrupted |= Thread.interrupted();
             long farewellBegan = runtime.nanoTime();
             sayFarewell(callsOf(rooms));
@@ -226,6 +232,10 @@ public final class ClientEngine {
         }
     }
 
+    private static List<JobEngine> jobsOf(List<JoinedRoom> rooms) {
+        return rooms.stream().flatMap(room -> room.jobsIfBegun().stream()).toList();
+    }
+
     private static List<RoomCalls> callsOf(List<JoinedRoom> rooms) {
         return rooms.stream().flatMap(room -> room.callsIfBegun().stream()).toList();
     }
@@ -249,7 +259,7 @@ public final class ClientEngine {
     private static boolean isDrained(List<JoinedRoom> rooms) {
         return areAll(rooms, lane -> !lane.dispatcher().isHandling())
                 && callsOf(rooms).stream().allMatch(RoomCalls::isIdle)
-                && rooms.stream().flatMap(room -> room.jobsIfBegun().stream()).allMatch(RoomJobs::isIdle)
+                && jobsOf(rooms).stream().allMatch(JobEngine::isIdle)
                 && areAll(rooms, RoomLane::hasSentAll);
     }
 

@@ -5,6 +5,7 @@ import io.unibus.client.ClientClosedException;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
+import io.unibus.client.Receipt;
 import io.unibus.client.RoomRef;
 import io.unibus.client.UnexpectedAnswerException;
 import io.unibus.client.internal.bus.BusLink;
@@ -16,8 +17,10 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.codec.HeadSightings;
 import io.unibus.client.internal.codec.RoomCodec;
+import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.history.JobContext;
 import io.unibus.client.internal.job.history.RoomJobs;
+import io.unibus.client.internal.queue.RoomQueue;
 import io.unibus.client.internal.receive.ReadStart;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.reading.ManualSubscription;
@@ -25,6 +28,7 @@ import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.frame.FrameMessage;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -52,7 +56,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private final ChainUpdater chain;
     private final RoomLane messages;
     private final AtomicReference<@Nullable RoomCalls> calls = new AtomicReference<>();
-    private final AtomicReference<@Nullable RoomJobs> jobs = new AtomicReference<>();
+    private final AtomicReference<@Nullable JobEngine> jobs = new AtomicReference<>();
     private final AtomicReference<@Nullable ClientException> closed = new AtomicReference<>();
     private final AtomicBoolean finished = new AtomicBoolean();
 
@@ -78,7 +82,8 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
         RoomLane.Subjects subjects = new RoomLane.Subjects(
                 BusSubjects.heard(room.roomId(), room.subject(), room.policy()),
                 BusSubjects.published(room.roomId(), room.subject(), room.policy()),
-                room.policy().history().isPresent());
+                room.policy().history().isPresent(),
+                room.policy().isQueue());
         this.messages =
                 new RoomLane(room.roomId(), subjects, codec, chain, linkAtFetch, client, this::resume, this::failed);
     }
@@ -121,23 +126,17 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
      *
      * @throws ProblemException {@code room-not-encrypted} or {@code room-without-history}
      */
-    public RoomJobs jobs() {
+    public JobEngine jobs() {
         if (jobs.get() == null) {
             RoomEpochs known = epochs.orElseThrow(this::notEncrypted);
             if (room.policy().history().isEmpty()) {
                 throw withoutHistory();
             }
-            RoomJobs begun = new RoomJobs(new JobContext(
-                    known.chain(),
-                    client.signer(),
-                    client.runtime(),
-                    reader -> messages.newFollower(reader, this::failed),
-                    messages::publish,
-                    this::calls,
-                    messages.reports()::handlerFailed,
-                    this::failed));
+            JobEngine begun = room.policy().isQueue()
+                    ? new RoomQueue(new LaneQueueHost(known, messages, client, this::calls, this::failed))
+                    : historyJobs(known);
             if (jobs.compareAndSet(null, begun)) {
-                messages.attach(begun.history());
+                messages.attach(begun.follower());
                 begun.start();
                 closeReason().ifPresent(begun::close);
             }
@@ -145,7 +144,27 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
         return Objects.requireNonNull(jobs.get());
     }
 
-    Optional<RoomJobs> jobsIfBegun() {
+    private JobEngine historyJobs(RoomEpochs known) {
+        return new RoomJobs(new JobContext(
+                known.chain(),
+                client.signer(),
+                client.runtime(),
+                reader -> messages.newFollower(reader, this::failed),
+                messages::publish,
+                this::calls,
+                messages.reports()::handlerFailed,
+                this::failed));
+    }
+
+    /** Publishes a message of the program. In a queue that begins the ledger, without whose checkpoints the log would fill up. */
+    public CompletableFuture<Receipt> publish(FrameMessage message) {
+        if (room.policy().isQueue()) {
+            var unused = jobs();
+        }
+        return messages.publish(message);
+    }
+
+    Optional<JobEngine> jobsIfBegun() {
         return Optional.ofNullable(jobs.get());
     }
 
@@ -187,13 +206,13 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     /** Calls a handler with messages, beginning at a position. Returns the action that ends this. */
     public Runnable subscribe(ReadStart start, Consumer<DecodedMessage> handler) {
         members.ifPresent(MemberKeeper::takePart);
-        return messages.input().subscribe(start, handler);
+        return messages.subscribedInput().subscribe(start, handler);
     }
 
     /** Subscribes like {@link #subscribe}, with a handler that may pause. */
     public ManualSubscription subscribeManually(ReadStart start, Predicate<DecodedMessage> handler) {
         members.ifPresent(MemberKeeper::takePart);
-        return messages.input().subscribeManually(start, handler);
+        return messages.subscribedInput().subscribeManually(start, handler);
     }
 
     /** Waits until the bus has granted the room, for some seconds at most. */
@@ -280,6 +299,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private void fetched(long link) {
         messages.wake();
         callsIfBegun().ifPresent(RoomCalls::chainFetched);
+        jobsIfBegun().ifPresent(JobEngine::chainFetched);
         messages.inbox().add(() -> advanceTo(link));
         members.ifPresent(MemberKeeper::check);
     }

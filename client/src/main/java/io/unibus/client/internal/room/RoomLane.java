@@ -11,6 +11,7 @@ import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.receive.FrameInput;
 import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.internal.receive.HistoryInput;
+import io.unibus.client.internal.receive.LaneFollower;
 import io.unibus.client.internal.receive.LaneInbox;
 import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.receive.LiveInput;
@@ -46,7 +47,7 @@ public final class RoomLane implements GrantedSubject {
      *
      * @param hasHistory whether a history lies between the two
      */
-    record Subjects(String heard, String published, boolean hasHistory) {}
+    record Subjects(String heard, String published, boolean hasHistory, boolean isQueue) {}
 
     private final RoomId room;
     private final Subjects subjects;
@@ -60,11 +61,13 @@ public final class RoomLane implements GrantedSubject {
     private final LaneInbox inbox;
     private final FrameInput.Parts parts;
     private final FrameInput input;
-    private final List<HistoryFollower> followers = new CopyOnWriteArrayList<>();
+    private final List<LaneFollower> followers = new CopyOnWriteArrayList<>();
     private final FrameSource output;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicBoolean used = new AtomicBoolean();
     private final AtomicReference<@Nullable BusLink> grantedOn = new AtomicReference<>();
+
+    private volatile boolean isSubscribed;
 
     /** The link during whose life the chain was last put in doubt, or fetched. Used by the session's task. */
     private Optional<BusLink> checkedFor;
@@ -139,13 +142,19 @@ public final class RoomLane implements GrantedSubject {
         return input;
     }
 
+    /** Returns the input for a new subscriber. */
+    FrameInput subscribedInput() {
+        isSubscribed = true;
+        return input;
+    }
+
     /** Returns a follower of this lane's history, which does nothing until it is {@linkplain #attach attached}. */
     HistoryFollower newFollower(HistoryFollower.Reader reader, Consumer<Throwable> onFailure) {
         return new HistoryFollower(parts, new HistoryPages(client.control()::history, room), reader, onFailure);
     }
 
     /** Passes the frames and links of this lane to a follower. */
-    void attach(HistoryFollower follower) {
+    void attach(LaneFollower follower) {
         followers.add(follower);
         if (grantedOn.get() != null) {
             follower.granted();
@@ -210,7 +219,9 @@ public final class RoomLane implements GrantedSubject {
             return; // no history has stored it
         }
         used.lazySet(true);
-        input.arrived(message);
+        if (!subjects.isQueue() || isSubscribed) { // or each frame of a queue would be verified twice
+            input.arrived(message);
+        }
         followers.forEach(follower -> follower.arrived(message));
         output.arrived(message);
     }
@@ -223,7 +234,7 @@ public final class RoomLane implements GrantedSubject {
         }
         grantedOn.set(link);
         input.granted();
-        followers.forEach(HistoryFollower::granted);
+        followers.forEach(LaneFollower::granted);
         output.granted();
         onGranted.run();
     }
@@ -231,14 +242,14 @@ public final class RoomLane implements GrantedSubject {
     @Override
     public void denied() {
         grantedOn.set(null);
-        followers.forEach(HistoryFollower::disconnected);
+        followers.forEach(LaneFollower::disconnected);
     }
 
     @Override
     public void disconnected() {
         grantedOn.set(null);
         input.disconnected();
-        followers.forEach(HistoryFollower::disconnected);
+        followers.forEach(LaneFollower::disconnected);
         output.disconnected();
         wake(); // takes back the frames of that link
     }

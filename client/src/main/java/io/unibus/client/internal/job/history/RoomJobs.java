@@ -6,11 +6,11 @@ import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.DecodedMessage;
+import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobInfo;
-import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.message.JobRecord;
 import java.io.IOException;
@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The jobs of an encrypted room with history. It begins with their first use. Thread-safe; closed by its room. */
-public final class RoomJobs implements JobQueue {
+public final class RoomJobs implements JobEngine {
     /** The time between two looks for records that the bus has not delivered, and for jobs that have expired. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
@@ -66,12 +66,12 @@ public final class RoomJobs implements JobQueue {
         this.workers = new JobWorkers(parts, feed, ledger, records, results);
     }
 
-    /** Returns the follower, to which the room's lane must pass its events. */
-    public HistoryFollower history() {
+    @Override
+    public HistoryFollower follower() {
         return history;
     }
 
-    /** Begins to read the history. */
+    @Override
     public void start() {
         history.checkEnd();
         scheduleCheck();
@@ -268,17 +268,17 @@ public final class RoomJobs implements JobQueue {
         return workers.add(offer, handler);
     }
 
-    /** Claims no further job. Those that run go on. */
+    @Override
     public void leave() {
         workers.leave();
     }
 
-    /** Returns whether no handler runs, and all outcomes are stored. */
+    @Override
     public boolean isIdle() {
         return workers.isIdle();
     }
 
-    /** Interrupts the handlers, stops reading, and fails all who wait. */
+    @Override
     public void close(ClientException reason) {
         synchronized (ledger) {
             isClosed = true;

@@ -1,0 +1,107 @@
+package io.unibus.client.internal.job;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.call.HandlerErrors;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandler;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.message.JobRecord;
+import io.unibus.protocol.message.MessageLimits;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a handler, which can be cancelled. Thread-safe. */
+public final class HandlerRun {
+    /** The ends of a run that was not cancelled. */
+    public sealed interface Outcome {}
+
+    public record Replied(CallPart result) implements Outcome {}
+
+    /** A failure, with the code and the text that other members see. */
+    public record Threw(String code, String text, Throwable thrown) implements Outcome {}
+
+    @GuardedBy("this")
+    private CallPart result = new CallPart(MessageType.TEXT, new byte[0]);
+
+    @GuardedBy("this")
+    private @Nullable Thread thread;
+
+    @GuardedBy("this")
+    private Optional<CallException> cancellation = Optional.empty();
+
+    /** Runs the handler on the calling thread, and returns its outcome; empty when it was cancelled. */
+    public Optional<Outcome> run(JobHandler handler, IncomingJob job, Consumer<Throwable> onHandlerFailed) {
+        synchronized (this) {
+            if (cancellation.isPresent()) {
+                return Optional.empty();
+            }
+            thread = Thread.currentThread();
+        }
+        Throwable thrown = thrownBy(handler, job).orElse(null);
+        synchronized (this) {
+            thread = null;
+            boolean unused = Thread.interrupted();
+            if (cancellation.isPresent()) {
+                return Optional.empty();
+            }
+            if (thrown == null) {
+                return Optional.of(new Replied(result));
+            }
+        }
+        Throwable chosen = thrown instanceof JobFailureException failure
+                ? new CallException(failure.code(), String.valueOf(failure.getMessage()))
+                : thrown;
+        if (!HandlerErrors.isChosen(chosen)) {
+            onHandlerFailed.accept(thrown);
+        }
+        CallException error = HandlerErrors.errorFor(chosen);
+        String text = error.getMessage();
+        return Optional.of(new Threw(
+                error.code(), text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH)), thrown));
+    }
+
+    private static Optional<Throwable> thrownBy(JobHandler handler, IncomingJob job) {
+        try {
+            handler.handle(job);
+            return Optional.empty();
+        } catch (Throwable e) {
+            return Optional.of(e);
+        }
+    }
+
+    /** Returns a copy of a result or of the value of a step, or throws {@code too-large}. */
+    public static byte[] copyOfValue(byte[] bytes) {
+        if (bytes.length > JobRecord.MAX_CONTENT_BYTES) {
+            throw new CallException(
+                    CallException.TOO_LARGE,
+                    "the result has " + bytes.length + " bytes, more than " + JobRecord.MAX_CONTENT_BYTES
+                            + ": reply with a place to fetch it from");
+        }
+        return bytes.clone();
+    }
+
+    public synchronized void reply(MessageType type, byte[] bytes) {
+        result = new CallPart(type, copyOfValue(bytes));
+    }
+
+    /** Interrupts the handler once, or keeps it from starting. */
+    public synchronized void cancel(CallException reason) {
+        if (cancellation.isEmpty() && thread != null) {
+            thread.interrupt();
+        }
+        discard(reason);
+    }
+
+    /** Makes the outcome void without an interrupt, for a handler that ends its own attempt. */
+    public synchronized void discard(CallException reason) {
+        cancellation = cancellation.or(() -> Optional.of(reason));
+    }
+
+    public synchronized Optional<CallException> cancellation() {
+        return cancellation;
+    }
+}

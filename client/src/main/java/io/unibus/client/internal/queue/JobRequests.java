@@ -1,0 +1,61 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.job.JobRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+
+/** Converts between a program's requests and the records of jobs. */
+final class JobRequests {
+    private static final Duration DEFAULT_BACKOFF = Duration.ofSeconds(1);
+
+    private JobRequests() {}
+
+    static JobTerms termsOf(JobRequest request) {
+        return new JobTerms(
+                request.service(),
+                request.lease().toMillis(),
+                request.attempts(),
+                request.priority(),
+                request.key().orElse(""),
+                request.group().orElse(""));
+    }
+
+    static QueueRecord.Submit toRecord(JobRequest request, Instant now) {
+        long due = request.at()
+                .or(() -> request.delay().map(now::plus))
+                .filter(now::isBefore)
+                .map(Instant::toEpochMilli)
+                .orElse(0L);
+        return new QueueRecord.Submit(
+                termsOf(request),
+                due,
+                request.timeLimit().orElse(Duration.ZERO).toMillis(),
+                request.backoff().orElse(DEFAULT_BACKOFF).toMillis(),
+                request.headers(),
+                new QueueContent(request.body().type(), request.body().bytes()));
+    }
+
+    static JobRequest fromRecord(QueueRecord.Submit record) {
+        JobTerms terms = record.terms();
+        CallPart body = record.content().toPart();
+        JobRequest request = JobRequest.to(terms.service())
+                .bytes(body.type(), body.bytes())
+                .lease(Duration.ofMillis(terms.leaseMillis()))
+                .attempts(terms.attempts())
+                .priority(terms.priority())
+                .backoff(Duration.ofMillis(record.backoff()));
+        request = terms.key().isEmpty() ? request : request.key(terms.key());
+        request = terms.group().isEmpty() ? request : request.group(terms.group());
+        request = record.due() == 0 ? request : request.at(Instant.ofEpochMilli(record.due()));
+        request = record.timeLimit() == 0 ? request : request.timeLimit(Duration.ofMillis(record.timeLimit()));
+        for (Map.Entry<String, String> header : record.headers().entrySet()) {
+            request = request.header(header.getKey(), header.getValue());
+        }
+        return request;
+    }
+}

@@ -1,0 +1,139 @@
+package io.unibus.client.internal.queue;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.CallException;
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A program's handle of a job in a queue. Thread-safe. */
+final class QueueHandle implements JobHandle {
+    private final QueueLog log;
+    private final QueueResults results;
+    private final QueueViews views;
+    private final QueueId id;
+    private final boolean isDuplicate;
+    private final LiveLedger live;
+
+    /** The job as it was last known. A ledger that begins anew has other objects, and none for a job that has ended. */
+    @GuardedBy("live")
+    private LedgerJob job;
+
+    QueueHandle(QueueLog log, QueueResults results, QueueViews views, LedgerJob job, boolean isDuplicate) {
+        this.log = log;
+        this.live = log.live();
+        this.results = results;
+        this.views = views;
+        this.id = job.id();
+        this.job = job;
+        this.isDuplicate = isDuplicate;
+    }
+
+    private LedgerJob latest() {
+        synchronized (live) {
+            job = live.isCurrent() ? log.ended().known(id).orElse(job) : job;
+            return job;
+        }
+    }
+
+    /** Returns whether the job has left the ledger in frames that this client has skipped. */
+    private boolean isLost() {
+        synchronized (live) {
+            return latest().isOpen() && live.isCurrent() && live.state().job(id).isEmpty();
+        }
+    }
+
+    private void searchIfLost() {
+        if (isLost()) {
+            Optional<LedgerJob> found = log.ended().find(id);
+            synchronized (live) {
+                job = found.orElse(job);
+            }
+        }
+    }
+
+    @Override
+    public String id() {
+        return id.toString();
+    }
+
+    @Override
+    public boolean isDuplicate() {
+        return isDuplicate;
+    }
+
+    @Override
+    public JobInfo info() {
+        searchIfLost();
+        synchronized (live) {
+            return isLost() ? views.infoOf(job, JobInfo.State.EXPIRED, CallException.EXPIRED) : views.infoOf(job);
+        }
+    }
+
+    @Override
+    public JobDetails details() {
+        searchIfLost();
+        synchronized (live) {
+            if (isLost()) {
+                throw new CallException(CallException.EXPIRED, "the queue no longer has job " + id);
+            }
+            return views.detailsOf(job);
+        }
+    }
+
+    @Override
+    public Optional<JobRequest> request() {
+        LedgerJob known = latest();
+        if (known.source().record().position() == 0) {
+            return Optional.empty();
+        }
+        return JobWaits.awaitRead(
+                        log.host().runtime(),
+                        log.records().read(known.source().record()),
+                        "job " + id,
+                        results::isReading)
+                .flatMap(signed -> QueueLog.submissionOf(known, signed))
+                .map(JobRequests::fromRecord);
+    }
+
+    @Override
+    public JobResult await(Duration limit) {
+        return JobWaits.awaitResult(log.host().runtime(), this, limit, results::isReading);
+    }
+
+    @Override
+    public CompletableFuture<JobResult> result() {
+        return results.resultOf(latest());
+    }
+
+    @Override
+    public boolean cancel() {
+        return QueueRefusals.write(log, new QueueRecord.Cancel(id));
+    }
+
+    @Override
+    public boolean retry() {
+        return QueueRefusals.write(log, new QueueRecord.Retry(id));
+    }
+
+    @Override
+    public boolean forget() {
+        return QueueRefusals.write(log, new QueueRecord.Forget(id));
+    }
+
+    @Override
+    public String toString() {
+        return "JobHandle[" + id + "]";
+    }
+}

@@ -1,0 +1,39 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueRecord;
+
+/** Turns the ledger's verdicts on a program's records into answers and errors. */
+final class QueueRefusals {
+    private QueueRefusals() {}
+
+    /** Writes one record, and returns whether it had an effect. */
+    static boolean write(QueueLog log, QueueRecord record) {
+        return isApplied(
+                log, log.writer().writeAndAwait(PendingWrite.of(record)).get(0).verdict());
+    }
+
+    /** @throws ProblemException {@code queue-full} or {@code job-not-yours} */
+    static boolean isApplied(QueueLog log, RecordVerdict verdict) {
+        return switch (verdict.kind()) {
+            case APPLIED -> true;
+            case IGNORED, DUPLICATE -> false;
+            case DENIED ->
+                throw new ProblemException(
+                        403,
+                        "job-not-yours",
+                        "Only its submitter or an owner of the queue can change a job or a schedule. Ask one of them.");
+            case FULL ->
+                throw new ProblemException(
+                        409,
+                        "queue-full",
+                        "Queue " + log.host().epochs().sealingState().subject()
+                                + " has no space for the job: open and failed jobs may fill three quarters of its "
+                                + log.host().policy().maxBytes()
+                                + " bytes. Wait for the workers, drop failed jobs with `unibus job forget`, or use a larger queue.");
+        };
+    }
+}

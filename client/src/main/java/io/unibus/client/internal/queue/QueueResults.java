@@ -1,0 +1,168 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.CallException;
+import io.unibus.client.ClientException;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.job.ResultWaiters;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.log.EndedJobs;
+import io.unibus.client.internal.queue.log.LedgerObserver;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.RecordCache;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.client.job.JobResult;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/** Completes the futures of those who wait for jobs. Thread-safe; closed by its queue. */
+final class QueueResults implements LedgerObserver {
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final Executor executor;
+    private final SerialTask search;
+    private final ResultWaiters<QueueId> waiters = new ResultWaiters<>();
+
+    QueueResults(QueueLog log) {
+        this.log = log;
+        this.live = log.live();
+        this.executor = log.host().runtime().executor(ClientRuntime.Work.CALLS);
+        this.search = log.host().task(this::search);
+    }
+
+    boolean isAwaited(LedgerJob job) {
+        return waiters.isAwaited(job.id());
+    }
+
+    boolean isAnyAwaited() {
+        return !waiters.isEmpty();
+    }
+
+    /** Returns whether a result is being downloaded or searched for. */
+    boolean isReading() {
+        return log.records().isReading() || (search.isRunning() && live.isListening());
+    }
+
+    /** @param job as this client knew it last */
+    CompletableFuture<JobResult> resultOf(LedgerJob job) {
+        synchronized (live) {
+            CompletableFuture<JobResult> result = waiters.add(job.id());
+            if (EndedJobs.hasLeft(job)) {
+                deliver(job);
+            } else if (live.isCurrent()) {
+                resolve(job.id());
+            }
+            return result;
+        }
+    }
+
+    /** {@inheritDoc} A failure in the past of the log is no result, since the job may have been retried. */
+    @Override
+    public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
+        for (LedgerJob job : effect.ended()) {
+            if (EndedJobs.hasLeft(job) || (live.isCurrent() && !job.isOpen())) {
+                deliver(job);
+            }
+        }
+    }
+
+    @Override
+    public void caughtUp() {
+        waiters.jobs().forEach(this::resolve);
+    }
+
+    private void resolve(QueueId id) {
+        LedgerJob job = log.ended().known(id).orElse(null);
+        if (job == null) {
+            search.request();
+        } else if (!job.isOpen()) {
+            deliver(job);
+        } else if (job.status() == LedgerJob.Status.RUNNING) {
+            live.wake(); // its lease must be watched now
+        }
+    }
+
+    /** Looks for the awaited jobs whose end this client has not read. */
+    private void search() {
+        Set<QueueId> lost =
+                waiters.jobs().stream().filter(this::isLost).collect(Collectors.toCollection(LinkedHashSet::new));
+        List<LedgerJob> found = log.ended().latest(job -> lost.contains(job.id()), lost.size(), lost.size());
+        synchronized (live) {
+            found.forEach(this::deliver);
+            lost.stream().filter(this::isLost).forEach(id -> fail(id, expired(id)));
+        }
+    }
+
+    private boolean isLost(QueueId id) {
+        synchronized (live) {
+            return live.isCurrent() && log.ended().known(id).isEmpty();
+        }
+    }
+
+    private void deliver(LedgerJob job) {
+        if (!isAwaited(job) || live.isClosed()) {
+            return;
+        }
+        if (job.result().isEmpty()) {
+            fail(job.id(), job.status() == LedgerJob.Status.DONE ? trimmed(job) : QueueViews.errorOf(job));
+            return;
+        }
+        for (CompletableFuture<JobResult> result : waiters.take(job.id())) {
+            CompletableFuture<Optional<RecordCache.SignedRecord>> read =
+                    log.records().read(job.result().orElseThrow());
+            var unused = result.whenComplete((value, failure) -> read.cancel(false));
+            var unusedToo = read.whenCompleteAsync(
+                    (found, failure) -> {
+                        try {
+                            result.complete(toResult(job, JobWaits.valueOf(read)));
+                        } catch (RuntimeException e) {
+                            result.completeExceptionally(e);
+                        }
+                    },
+                    executor);
+        }
+    }
+
+    private static JobResult toResult(LedgerJob job, Optional<RecordCache.SignedRecord> found) {
+        if (found.isPresent()
+                && found.get().record() instanceof QueueRecord.Done done
+                && done.job().equals(job.id())) {
+            return new JobResult(
+                    found.get().sender(), job.attempts(), done.result().toPart());
+        }
+        throw trimmed(job);
+    }
+
+    private void fail(QueueId job, CallException error) {
+        waiters.take(job).forEach(result -> executor.execute(() -> result.completeExceptionally(error)));
+    }
+
+    private static CallException trimmed(LedgerJob job) {
+        return new CallException(
+                CallException.EXPIRED,
+                "job " + job.id()
+                        + " is done, but the queue no longer has its result: read results sooner, or use a larger queue");
+    }
+
+    private static CallException expired(QueueId job) {
+        return new CallException(
+                CallException.EXPIRED,
+                "the queue no longer has job " + job
+                        + ": it has ended and was dropped, or is newer than a restored backup");
+    }
+
+    void close(ClientException reason) {
+        waiters.close(reason);
+    }
+}

@@ -1,0 +1,102 @@
+package io.unibus.client.internal.queue;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.log.CheckpointKeeper;
+import io.unibus.client.internal.queue.log.LedgerObserver;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Does what only time demands: it looks for frames that the bus has not delivered, and has old jobs dropped. Thread-safe. */
+final class QueueUpkeep implements LedgerObserver {
+    private static final long INTERVAL = Duration.ofSeconds(10).toNanos();
+
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final CheckpointKeeper keeper;
+    private final BooleanSupplier isInUse;
+
+    @GuardedBy("live")
+    private long checkAt = INTERVAL;
+
+    /** The time at which the first frame after the last cut was stored. The node drops old frames only up to a cut. */
+    @GuardedBy("live")
+    private long uncutSince = Long.MAX_VALUE;
+
+    @GuardedBy("live")
+    private Optional<PendingWrite> sweep = Optional.empty();
+
+    /** @param isInUse returns whether this client works or waits */
+    QueueUpkeep(QueueLog log, CheckpointKeeper keeper, BooleanSupplier isInUse) {
+        this.log = log;
+        this.live = log.live();
+        this.keeper = keeper;
+        this.isInUse = isInUse;
+    }
+
+    @Override
+    public void replaced(Optional<StoredCheckpoint> origin, List<StoredCheckpoint> unreadable) {
+        synchronized (live) {
+            uncutSince = Long.MAX_VALUE;
+        }
+    }
+
+    @Override
+    public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
+        synchronized (live) {
+            uncutSince = effect.cut().isPresent()
+                    ? Long.MAX_VALUE
+                    : Math.min(uncutSince, frame.storedAt().toEpochMilli());
+        }
+    }
+
+    @Override
+    public void caughtUp() {
+        sweepIfDue();
+    }
+
+    @Override
+    public void review() {
+        synchronized (live) {
+            // The records of a removed member count until a batch names the link that removed it.
+            if (live.isListening()
+                    && live.state().link()
+                            < log.host().epochs().sealingState().head().number()
+                    && isInUse.getAsBoolean()) {
+                log.writer().renew();
+            }
+            while (live.clock().isDue(checkAt)) {
+                checkAt = live.clock().now() + INTERVAL;
+                if (isInUse.getAsBoolean()) {
+                    log.reader().checkEnd();
+                    keeper.check();
+                }
+                if (live.isListening()) {
+                    sweepIfDue();
+                }
+            }
+        }
+    }
+
+    /** Sweeps a tenth of the age late, so that one sweep and its checkpoint serve many jobs. */
+    private void sweepIfDue() {
+        long now = log.host().runtime().millis();
+        long age = log.host().policy().maxAge().toMillis();
+        synchronized (live) {
+            boolean isDue =
+                    uncutSince < now - age / 4 || live.state().oldestEnd().orElse(now) < now - age - age / 10;
+            if (isDue && sweep.map(PendingWrite::isOver).orElse(true)) {
+                sweep = Optional.of(log.writer().write(new QueueRecord.Sweep()));
+            }
+        }
+    }
+}

@@ -1,0 +1,207 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.CallException;
+import io.unibus.client.internal.queue.ledger.JobSource;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerSchedule;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.QueueMembers;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.QueueStats;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.MemberName;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Copies the state of the ledger into the values of the API. Call it with the ledger's monitor. */
+final class QueueViews {
+    private record Details(
+            JobInfo info,
+            JobPhase phase,
+            int priority,
+            Optional<String> group,
+            Optional<String> schedule,
+            Optional<Instant> due,
+            Optional<Instant> ended,
+            boolean isCancelling,
+            Optional<String> progress,
+            List<String> steps,
+            List<JobDetails.AttemptError> errors)
+            implements JobDetails {}
+
+    private record Schedule(
+            String name,
+            String cron,
+            String zone,
+            String service,
+            Instant next,
+            Endpoint submitter,
+            Optional<MemberName> submitterName)
+            implements JobSchedule {}
+
+    private record Stats(List<QueueStats.ServiceStats> services, double fullness) implements QueueStats {}
+
+    private record Counts(
+            String service,
+            long waiting,
+            long delayed,
+            long running,
+            long failed,
+            long doneTotal,
+            long failedTotal,
+            long cancelledTotal,
+            Optional<Instant> oldestWaiting)
+            implements QueueStats.ServiceStats {}
+
+    private final QueueMembers members;
+    private final InstantSource clock;
+    private final long maxAge;
+
+    QueueViews(QueueLog log) {
+        this.members = log.members();
+        this.clock = log.host().runtime();
+        this.maxAge = log.host().policy().maxAge().toMillis();
+    }
+
+    /** Returns false for a job that has ended too long ago, and only waits to be dropped. */
+    boolean isKept(LedgerJob job) {
+        return job.isOpen() || job.ended() + maxAge > clock.millis();
+    }
+
+    JobPhase phaseOf(LedgerJob job) {
+        return switch (job.status()) {
+            case WAITING -> job.due() > clock.millis() ? JobPhase.DELAYED : JobPhase.WAITING;
+            case RUNNING -> JobPhase.RUNNING;
+            case DONE -> JobPhase.DONE;
+            case FAILED -> JobPhase.FAILED;
+            case CANCELLED -> JobPhase.CANCELLED;
+        };
+    }
+
+    JobInfo infoOf(LedgerJob job) {
+        JobInfo.State state = switch (job.status()) {
+            case WAITING -> JobInfo.State.WAITING;
+            case RUNNING -> JobInfo.State.RUNNING;
+            case DONE -> JobInfo.State.DONE;
+            case FAILED, CANCELLED -> JobInfo.State.FAILED;
+        };
+        return infoOf(job, state, job.code());
+    }
+
+    JobInfo infoOf(LedgerJob job, JobInfo.State state, String code) {
+        Endpoint submitter = job.source().submitter();
+        Optional<Endpoint> worker = job.worker().map(WriterId::sender);
+        return new JobInfo(
+                job.id().toString(),
+                job.terms().service(),
+                ifAny(job.terms().key()),
+                state,
+                job.attempts(),
+                job.maxAttempts(),
+                Instant.ofEpochMilli(job.submitted()),
+                submitter,
+                members.nameOf(submitter),
+                worker,
+                worker.flatMap(members::nameOf),
+                ifAny(code));
+    }
+
+    JobDetails detailsOf(LedgerJob job) {
+        JobPhase phase = phaseOf(job);
+        return new Details(
+                infoOf(job),
+                phase,
+                job.terms().priority(),
+                ifAny(job.terms().group()),
+                ifAny(job.schedule()),
+                timeIf(phase == JobPhase.DELAYED, job.due()),
+                timeIf(!job.isOpen(), job.ended()),
+                job.isCancelling(),
+                ifAny(job.progress()),
+                job.steps().stream().map(LedgerJob.Step::name).toList(),
+                job.failures().stream()
+                        .map(failure -> new JobDetails.AttemptError(
+                                failure.attempt(),
+                                Instant.ofEpochMilli(failure.time()),
+                                failure.code(),
+                                textOf(job, failure)))
+                        .toList());
+    }
+
+    /** Returns the error of a job that has failed or was cancelled. */
+    static CallException errorOf(LedgerJob job) {
+        if (job.status() == LedgerJob.Status.CANCELLED) {
+            return new CallException(CallException.CANCELLED, "job " + job.id() + " was cancelled");
+        }
+        return new CallException(
+                job.code(),
+                job.failures().stream()
+                        .filter(failure -> failure.attempt() == job.attempts())
+                        .findFirst()
+                        .map(failure -> textOf(job, failure))
+                        .orElse("job " + job.id() + " has failed, and the queue was too full to keep the text"));
+    }
+
+    private static String textOf(LedgerJob job, LedgerJob.Failure failure) {
+        return failure.code().equals(CallException.ABANDONED)
+                ? "attempt " + failure.attempt() + " has lost its worker: look at the logs of the workers of "
+                        + job.terms().service()
+                : failure.text();
+    }
+
+    JobSchedule scheduleOf(LedgerSchedule schedule) {
+        JobSource source = schedule.source();
+        return new Schedule(
+                schedule.name(),
+                schedule.cron(),
+                schedule.zone(),
+                source.terms().service(),
+                Instant.ofEpochMilli(schedule.next()),
+                source.submitter(),
+                members.nameOf(source.submitter()));
+    }
+
+    QueueStats statsOf(LedgerState state) {
+        Map<String, Map<JobPhase, List<LedgerJob>>> jobs = state.jobs().stream()
+                .filter(this::isKept)
+                .collect(Collectors.groupingBy(job -> job.terms().service(), Collectors.groupingBy(this::phaseOf)));
+        List<QueueStats.ServiceStats> services = new ArrayList<>();
+        state.services().forEach((name, service) -> {
+            Function<JobPhase, List<LedgerJob>> in =
+                    phase -> jobs.getOrDefault(name, Map.of()).getOrDefault(phase, List.of());
+            services.add(new Counts(
+                    name,
+                    in.apply(JobPhase.WAITING).size(),
+                    in.apply(JobPhase.DELAYED).size(),
+                    in.apply(JobPhase.RUNNING).size(),
+                    in.apply(JobPhase.FAILED).size(),
+                    service.doneTotal(),
+                    service.failedTotal(),
+                    service.cancelledTotal(),
+                    in.apply(JobPhase.WAITING).stream()
+                            .map(job -> Math.max(job.submitted(), job.due()))
+                            .min(Long::compare)
+                            .map(Instant::ofEpochMilli)));
+        });
+        return new Stats(List.copyOf(services), state.space().fullness());
+    }
+
+    private static Optional<String> ifAny(String text) {
+        return text.isEmpty() ? Optional.empty() : Optional.of(text);
+    }
+
+    private static Optional<Instant> timeIf(boolean applies, long millis) {
+        return applies ? Optional.of(Instant.ofEpochMilli(millis)) : Optional.empty();
+    }
+}

@@ -1,0 +1,341 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.ClientException;
+import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.job.JobEngine;
+import io.unibus.client.internal.queue.cron.CronLine;
+import io.unibus.client.internal.queue.ledger.DoneJob;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.log.CheckpointKeeper;
+import io.unibus.client.internal.queue.log.EndedJobs;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.log.QueueCheckpoints;
+import io.unibus.client.internal.queue.log.QueueFrames;
+import io.unibus.client.internal.queue.log.QueueHost;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.QueueReader;
+import io.unibus.client.internal.queue.log.QueueWriter;
+import io.unibus.client.internal.queue.log.RecordCache;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.worker.LeaseWatch;
+import io.unibus.client.internal.queue.worker.QueueWorkers;
+import io.unibus.client.internal.queue.worker.ScheduleTicker;
+import io.unibus.client.internal.receive.LaneFollower;
+import io.unibus.client.job.BulkSubmitException;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.QueueStats;
+import io.unibus.protocol.MalformedException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The jobs of a queue. It begins with their first use. Thread-safe; closed by its room. */
+public final class RoomQueue implements JobEngine {
+    private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{6,32}");
+
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final QueueFrames frames;
+    private final CheckpointKeeper keeper;
+    private final QueueWorkers workers;
+    private final QueueResults results;
+    private final QueueViews views;
+
+    public RoomQueue(QueueHost host) {
+        this.frames = new QueueFrames(host.epochs());
+        QueueCheckpoints checkpoints = new QueueCheckpoints(host, frames);
+        this.live = new LiveLedger(host, checkpoints);
+        QueueReader reader = new QueueReader(host, live, frames, checkpoints);
+        QueueWriter writer = new QueueWriter(host, live, reader);
+        this.log = new QueueLog(
+                host,
+                live,
+                reader,
+                writer,
+                new RecordCache(host, live, frames),
+                new EndedJobs(host, live, frames, checkpoints),
+                frames.members());
+        this.keeper = new CheckpointKeeper(host, live, reader, writer, checkpoints);
+        this.workers = new QueueWorkers(log);
+        this.results = new QueueResults(log);
+        this.views = new QueueViews(log);
+        writer.takeFrom(workers);
+        // The caches come first, since the others read them. The writer comes last, and so sends what the others have
+        // written.
+        live.observe(List.of(
+                log.records(),
+                log.ended(),
+                results,
+                workers,
+                new LeaseWatch(log, job -> workers.worksOn(job.source()) || results.isAwaited(job)),
+                new ScheduleTicker(log, workers),
+                new QueueUpkeep(log, keeper, () -> workers.hasServices() || results.isAnyAwaited() || !writer.isIdle()),
+                keeper,
+                writer));
+    }
+
+    @Override
+    public LaneFollower follower() {
+        return log.reader();
+    }
+
+    @Override
+    public void start() {
+        log.reader().checkEnd();
+    }
+
+    @Override
+    public void chainFetched() {
+        live.wake();
+    }
+
+    @Override
+    public boolean isQueue() {
+        return true;
+    }
+
+    private void awaitStart() {
+        if (!live.isCurrent()) {
+            log.reader().awaitEnd();
+        }
+    }
+
+    /** Reads the ledger once it has all that the log has now. */
+    private <T> T atEnd(Function<LedgerState, T> query) {
+        while (true) {
+            log.reader().awaitEnd();
+            synchronized (live) {
+                if (live.isCurrent()) {
+                    return query.apply(live.state());
+                }
+            }
+        }
+    }
+
+    @Override
+    public JobHandle submit(JobRequest request) {
+        PendingWrite write = PendingWrite.of(recordOf(request));
+        awaitStart();
+        return handleOf(request, log.writer().writeAndAwait(write).get(0));
+    }
+
+    private QueueRecord.Submit recordOf(JobRequest request) {
+        return JobRequests.toRecord(request, log.host().runtime().instant());
+    }
+
+    @Override
+    public List<JobHandle> submitAll(List<JobRequest> requests) {
+        List<JobRequest> all = List.copyOf(requests);
+        // Only its headers can make a job too large, which must show before the first is stored.
+        all.stream()
+                .filter(request -> !request.headers().isEmpty())
+                .map(this::recordOf)
+                .forEach(PendingWrite::of);
+        List<JobHandle> accepted = new ArrayList<>();
+        try {
+            awaitStart();
+            while (accepted.size() < all.size()) {
+                PendingWrite write = new PendingWrite();
+                int bytes = log.writer().sharedBytes();
+                int next = accepted.size();
+                while (next < all.size() && write.offer(recordOf(all.get(next)), bytes)) {
+                    next++;
+                }
+                log.writer()
+                        .writeAndAwait(write)
+                        .forEach(effect -> accepted.add(handleOf(all.get(accepted.size()), effect)));
+            }
+        } catch (ClientException e) {
+            throw new BulkSubmitException(accepted, e);
+        }
+        return accepted;
+    }
+
+    private JobHandle handleOf(JobRequest request, PendingWrite.Effect effect) {
+        boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
+        QueueId id = effect.verdict().jobs().get(0);
+        LedgerJob job = effect.job().or(() -> log.ended().find(id)).orElseGet(() -> trimmedJob(id, request));
+        return new QueueHandle(log, results, views, job, !isNew);
+    }
+
+    /** Returns a done job that has left the log, and remembers it so that its id can be found. */
+    private LedgerJob trimmedJob(QueueId id, JobRequest request) {
+        synchronized (live) {
+            DoneJob done = live.state()
+                    .doneJob(id)
+                    .orElseGet(() -> new DoneJob(
+                            id,
+                            Optional.empty(),
+                            Optional.empty(),
+                            0,
+                            log.host().runtime().millis()));
+            LedgerJob job = LedgerJob.of(done, log.writer().id().sender(), JobRequests.termsOf(request));
+            log.ended().remember(job);
+            return job;
+        }
+    }
+
+    @Override
+    public Optional<JobHandle> find(String id) {
+        awaitStart();
+        String digits = id.toLowerCase(Locale.ROOT);
+        if (!ID_FORM.matcher(digits).matches()) {
+            return Optional.empty();
+        }
+        Optional<LedgerJob> job =
+                digits.length() == QueueId.DIGITS ? find(QueueId.parse(digits)) : findByPrefix(digits);
+        synchronized (live) {
+            return job.filter(views::isKept).map(found -> new QueueHandle(log, results, views, found, false));
+        }
+    }
+
+    private Optional<LedgerJob> find(QueueId id) {
+        return log.ended()
+                .known(id)
+                .or(() -> atEnd(state -> state.job(id)))
+                .or(() -> log.ended().find(id));
+    }
+
+    private Optional<LedgerJob> findByPrefix(String digits) {
+        Predicate<LedgerJob> matches = job -> job.id().toString().startsWith(digits);
+        List<LedgerJob> found =
+                atEnd(state -> state.jobs().stream().filter(matches).limit(2).toList());
+        found = found.isEmpty() ? log.ended().latest(matches, 1, 2) : found;
+        if (found.size() > 1) {
+            throw new ProblemException(
+                    409,
+                    "job-ambiguous",
+                    "Both " + found.get(0).id() + " and " + found.get(1).id() + " begin with " + digits
+                            + ". Give more of the id.");
+        }
+        return found.stream().findFirst();
+    }
+
+    @Override
+    public List<JobInfo> list() {
+        return atEnd(state ->
+                state.jobs().stream().filter(views::isKept).map(views::infoOf).toList());
+    }
+
+    @Override
+    public List<JobDetails> list(Set<JobPhase> phases, int limit) {
+        if (limit < 0) {
+            throw new MalformedException("limit", "the limit of a list cannot be negative");
+        }
+        Predicate<LedgerJob> matches = job -> views.isKept(job) && phases.contains(views.phaseOf(job));
+        List<JobDetails> found = new ArrayList<>(atEnd(state -> state.jobs().stream()
+                .filter(matches)
+                .limit(limit)
+                .map(views::detailsOf)
+                .toList()));
+        if (phases.contains(JobPhase.DONE) || phases.contains(JobPhase.CANCELLED)) {
+            Set<QueueId> listed =
+                    found.stream().map(job -> QueueId.parse(job.info().id())).collect(Collectors.toSet());
+            int left = limit - found.size();
+            log.ended()
+                    .latest(matches.and(job -> !listed.contains(job.id())), left, left)
+                    .forEach(job -> found.add(views.detailsOf(job)));
+        }
+        return found;
+    }
+
+    @Override
+    public QueueStats stats() {
+        return atEnd(views::statsOf);
+    }
+
+    @Override
+    public JobSchedule schedule(String name, String cron, ZoneId zone, JobRequest request) {
+        if (request.delay().isPresent() || request.at().isPresent()) {
+            throw new MalformedException(
+                    "schedule", "its jobs cannot have a delay or a time, since the cron line sets their times");
+        }
+        Instant now = log.host().runtime().instant();
+        Instant first = CronLine.parse(QueueLimits.requireName("cron", cron), zone.getId())
+                .after(now)
+                .orElseThrow(() -> new MalformedException("cron", "the line never ticks again"));
+        QueueRecord.Schedule record =
+                new QueueRecord.Schedule(name, cron, zone.getId(), JobRequests.toRecord(request.at(first), now));
+        awaitStart();
+        QueueRefusals.write(log, record);
+        return atEnd(state -> Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))
+                .orElseThrow(() ->
+                        new OutcomeUnknownException("the schedule was stored, and a member has removed it at once"));
+    }
+
+    @Override
+    public List<JobSchedule> schedules() {
+        return atEnd(state ->
+                state.schedules().values().stream().map(views::scheduleOf).toList());
+    }
+
+    @Override
+    public boolean unschedule(String name) {
+        awaitStart();
+        return QueueRefusals.write(log, new QueueRecord.Unschedule(name));
+    }
+
+    @Override
+    public ServiceHandle work(ServiceOffer offer, JobHandler handler) {
+        return workers.add(offer, handler);
+    }
+
+    @Override
+    public void leave() {
+        workers.leave();
+        keeper.leave();
+        live.wake();
+    }
+
+    @Override
+    public boolean isIdle() {
+        synchronized (live) {
+            return live.isClosed() || (workers.isIdle() && log.writer().isIdle() && keeper.isIdle());
+        }
+    }
+
+    @Override
+    public void handBack() {
+        workers.handBack();
+    }
+
+    @Override
+    public boolean hasHandedBack() {
+        synchronized (live) {
+            return !live.isListening()
+                    || (workers.holdsNothing() && log.writer().isIdle());
+        }
+    }
+
+    @Override
+    public void close(ClientException reason) {
+        live.close(reason);
+        workers.handBack();
+        log.reader().close();
+        log.writer().close(reason);
+        log.records().close(reason);
+        results.close(reason);
+        frames.close();
+    }
+}

@@ -1,0 +1,215 @@
+package io.unibus.client.internal.queue.log;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.ledger.DoneJob;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Finds the jobs that are done or cancelled, which the ledger no longer has. It remembers the latest ones, and replays the log
+ * for others, from one checkpoint to the next, backwards. Thread-safe.
+ */
+public final class EndedJobs implements LedgerObserver {
+    private static final int MOST_REMEMBERED = 20_000;
+
+    private final QueueHost host;
+    private final LiveLedger live;
+    private final QueueFrames frames;
+    private final QueueCheckpoints checkpoints;
+
+    /** The jobs that the ledger has ended, oldest first. */
+    @GuardedBy("live")
+    private final Map<QueueId, LedgerJob> recent = new LinkedHashMap<>();
+
+    /** The jobs that ended after the one that a replay has found last. A program often asks for them next. */
+    @GuardedBy("live")
+    private Map<QueueId, LedgerJob> replayed = new HashMap<>();
+
+    /** The position after which {@link #recent} is complete. */
+    @GuardedBy("live")
+    private long completeAfter;
+
+    public EndedJobs(QueueHost host, LiveLedger live, QueueFrames frames, QueueCheckpoints checkpoints) {
+        this.host = host;
+        this.live = live;
+        this.frames = frames;
+        this.checkpoints = checkpoints;
+    }
+
+    @Override
+    public void replaced(Optional<StoredCheckpoint> origin, List<StoredCheckpoint> unreadable) {
+        synchronized (live) {
+            recent.clear();
+            replayed = new HashMap<>();
+            completeAfter = live.position();
+        }
+    }
+
+    @Override
+    public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
+        synchronized (live) {
+            effect.ended().stream().filter(EndedJobs::hasLeft).forEach(job -> recent.put(job.id(), job));
+            for (Iterator<LedgerJob> oldest = recent.values().iterator();
+                    recent.size() > MOST_REMEMBERED;
+                    oldest.remove()) {
+                completeAfter = Math.max(
+                        completeAfter,
+                        oldest.next().result().map(RecordRef::position).orElse(frame.position()));
+            }
+        }
+    }
+
+    /** Returns whether a job has left the ledger for good. */
+    public static boolean hasLeft(LedgerJob job) {
+        return job.status() == LedgerJob.Status.DONE || job.status() == LedgerJob.Status.CANCELLED;
+    }
+
+    /** Returns a job of the ledger or a remembered one, without asking a node. */
+    public Optional<LedgerJob> known(QueueId id) {
+        synchronized (live) {
+            LedgerJob ended = recent.getOrDefault(id, replayed.get(id));
+            return live.state().job(id).or(() -> Optional.ofNullable(ended));
+        }
+    }
+
+    /** Remembers a job that has left the log, and of which a submitter has told the terms. */
+    public void remember(LedgerJob job) {
+        synchronized (live) {
+            replayed = replayed.size() < MOST_REMEMBERED ? replayed : new HashMap<>();
+            replayed.put(job.id(), job);
+        }
+    }
+
+    /** Finds one job. If it has a key, the ledger knows where it ended. */
+    public Optional<LedgerJob> find(QueueId id) {
+        Optional<DoneJob> done;
+        synchronized (live) {
+            done = live.state().doneJob(id);
+        }
+        return known(id).or(() -> {
+            Map<QueueId, LedgerJob> following = new HashMap<>();
+            replay(
+                    done.map(job -> job.position()),
+                    job -> {
+                        if (job.id().equals(id) || (!following.isEmpty() && following.size() < MOST_REMEMBERED)) {
+                            following.put(job.id(), job);
+                        }
+                    },
+                    () -> !following.isEmpty());
+            synchronized (live) {
+                replayed = following.isEmpty() ? replayed : new HashMap<>(following);
+            }
+            return Optional.ofNullable(following.get(id));
+        });
+    }
+
+    /**
+     * Returns the latest jobs of a kind, the latest first.
+     *
+     * @param enough the number at which no older part of the log is read
+     */
+    public List<LedgerJob> latest(Predicate<LedgerJob> kind, int enough, int limit) {
+        Map<QueueId, LedgerJob> found = new LinkedHashMap<>();
+        ArrayDeque<LedgerJob> part = new ArrayDeque<>();
+        Consumer<LedgerJob> collect = job -> {
+            if (kind.test(job) && !found.containsKey(job.id())) {
+                part.addFirst(job);
+                if (found.size() + part.size() > limit) {
+                    part.removeLast();
+                }
+            }
+        };
+        BooleanSupplier endPart = () -> {
+            part.forEach(job -> found.put(job.id(), job));
+            part.clear();
+            return found.size() >= enough;
+        };
+        synchronized (live) {
+            recent.values().forEach(collect);
+        }
+        if (!endPart.getAsBoolean()) {
+            replay(Optional.empty(), collect, endPart);
+        }
+        return List.copyOf(found.values());
+    }
+
+    /**
+     * Passes on the jobs that have ended in each part of the log, beginning with the latest part.
+     *
+     * @param within a position, to read only its part
+     * @param isEnough called after each part
+     */
+    private void replay(Optional<Long> within, Consumer<LedgerJob> visitor, BooleanSupplier isEnough) {
+        long end;
+        synchronized (live) {
+            end = completeAfter;
+        }
+        if (end == 0) {
+            return;
+        }
+        List<StoredCheckpoint> starts = new ArrayList<>(host.storage().checkpoints());
+        Collections.reverse(starts);
+        for (StoredCheckpoint start : starts) {
+            if (start.position() >= within.orElse(end)) {
+                end = Math.min(end, start.position());
+                continue;
+            }
+            Optional<QueueLedger> ledger = checkpoints.download(start).flatMap(QueueCheckpoints.Download::ledger);
+            if (ledger.isPresent()) {
+                replay(ledger.get(), end, visitor);
+                if (isEnough.getAsBoolean() || within.isPresent()) {
+                    return;
+                }
+                end = start.position();
+            }
+        }
+        if (host.pages().range().beginning() == 0) {
+            replay(checkpoints.emptyLedger(), end, visitor);
+            boolean unused = isEnough.getAsBoolean();
+        }
+    }
+
+    /** Replays up to a position, or until the log turns out to be trimmed. */
+    private void replay(QueueLedger ledger, long end, Consumer<LedgerJob> visitor) {
+        LedgerState state = ledger.state();
+        while (state.position() < end) {
+            live.requireOpen();
+            long before = state.position();
+            HistoryPage page = host.pages().after(before);
+            if (page.beginning() > before) {
+                return;
+            }
+            long arrivedAt = host.runtime().nanoTime();
+            for (StoredFrame frame : page.frames()) {
+                if (frame.position() == state.position() + 1 && frame.position() <= end) {
+                    ledger.apply(frame.bytes(), frames.batchOf(frame.bytes(), arrivedAt)).ended().stream()
+                            .filter(EndedJobs::hasLeft)
+                            .forEach(visitor);
+                }
+            }
+            if (state.position() == before) {
+                throw new UnreachableException("the node does not show position " + (before + 1) + " of the queue");
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.unibus.client.internal.queue.log;
+
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.protocol.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Records that go into one batch together. Made by any thread, and then guarded by the {@link LiveLedger}. */
+public final class PendingWrite {
+    /**
+     * The effect of one record.
+     *
+     * @param job the job of a submission, unless it has left the ledger
+     */
+    public record Effect(RecordVerdict verdict, Optional<LedgerJob> job) {}
+
+    final List<byte[]> records = new ArrayList<>(1);
+    private final CompletableFuture<List<Effect>> effects = new CompletableFuture<>();
+    private int size;
+    boolean pins;
+    boolean isSent;
+
+    public static PendingWrite of(QueueRecord record) {
+        PendingWrite write = new PendingWrite();
+        write.offer(record, 0);
+        return write;
+    }
+
+    /**
+     * Adds a record if it is the first, or if all stay within a size. Returns whether it did.
+     *
+     * @throws MalformedException when no frame can hold it
+     */
+    public boolean offer(QueueRecord record, int mostBytes) {
+        byte[] encoded = QueueRecordCodec.encode(record);
+        if (encoded.length > QueueBatch.MOST_RECORD_BYTES) {
+            throw new MalformedException(
+                    "job", "its content and its headers have more than 900 KiB together: shorten either");
+        }
+        if (!records.isEmpty() && (size + encoded.length > mostBytes || records.size() == QueueBatch.MOST_RECORDS)) {
+            return false;
+        }
+        records.add(encoded);
+        size += encoded.length;
+        pins |= record instanceof QueueRecord.Submit
+                || record instanceof QueueRecord.Step
+                || record instanceof QueueRecord.Schedule;
+        return true;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** Returns whether it is in a batch. */
+    public boolean isSent() {
+        return isSent;
+    }
+
+    /** Returns whether nothing more will happen to it. */
+    public boolean isOver() {
+        return effects.isDone();
+    }
+
+    /** Returns the effects of its records. They are completed on the reader's thread, so only wait for them. */
+    public CompletableFuture<List<Effect>> effects() {
+        return effects;
+    }
+}

@@ -1,0 +1,126 @@
+package io.unibus.client.internal.queue.log;
+
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.queue.ledger.LedgerSnapshot;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.record.QueueInput;
+import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.frame.FrameHeader;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.frame.FrameRefusedException;
+import io.unibus.protocol.frame.FrameSealer;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.frame.OpenedFrame;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Seals and stores checkpoints, and makes ledgers from them. Each method waits for a node. Thread-safe. */
+public final class QueueCheckpoints {
+    private static final MessageType TYPE = new MessageType("unibus/checkpoint");
+    private static final int PART_BYTES = 256 << 10;
+
+    /**
+     * A checkpoint that was downloaded.
+     *
+     * @param author empty unless one member has signed all its parts
+     * @param ledger empty unless it holds a state of its position
+     */
+    record Download(Optional<Endpoint> author, Optional<QueueLedger> ledger) {
+        static final Download UNREADABLE = new Download(Optional.empty(), Optional.empty());
+    }
+
+    private final QueueHost host;
+    private final QueueFrames frames;
+    private final AtomicInteger downloads = new AtomicInteger();
+
+    public QueueCheckpoints(QueueHost host, QueueFrames frames) {
+        this.host = host;
+        this.frames = frames;
+    }
+
+    QueueLedger emptyLedger() {
+        return QueueLedger.empty(host.policy(), frames.members());
+    }
+
+    void store(LedgerSnapshot snapshot) {
+        if (!host.maySeal()) {
+            throw new UnreachableException("the key of the queue is being checked");
+        }
+        ChainState chain = host.epochs().sealingState();
+        EncryptedRoomCodec.FrameSigner signer = host.signer();
+        byte[] state = snapshot.state();
+        QueueOutput sealed = new QueueOutput();
+        try (FrameSealer sealer =
+                host.epochs().sealingKey(chain).newSealer(signer.endpoint(), signer.signatures(), signer.random())) {
+            for (int from = 0; from < state.length; from += PART_BYTES) {
+                byte[] part = Arrays.copyOfRange(state, from, Math.min(state.length, from + PART_BYTES));
+                sealed.bytes(sealer.seal(
+                                List.of(FrameMessage.wrap(TYPE, part)),
+                                host.runtime().instant(),
+                                chain)
+                        .array());
+            }
+        }
+        host.storage().store(snapshot.manifest(), sealed.toBytes());
+    }
+
+    /** Returns empty if the node has dropped the checkpoint. */
+    Optional<Download> download(StoredCheckpoint checkpoint) {
+        downloads.incrementAndGet();
+        try {
+            return host.storage().read(checkpoint).map(bytes -> open(bytes, checkpoint.position()));
+        } finally {
+            downloads.decrementAndGet();
+        }
+    }
+
+    boolean isDownloading() {
+        return downloads.get() > 0;
+    }
+
+    /** Opens the parts. A state that the node has cut short does not decode. */
+    private Download open(byte[] sealed, long position) {
+        long now = host.runtime().nanoTime();
+        QueueInput in = new QueueInput(ByteBuffer.wrap(sealed));
+        QueueOutput state = new QueueOutput();
+        List<FrameHeader> parts = new ArrayList<>();
+        try {
+            do {
+                OpenedFrame part = frames.open(in.bytes(), now);
+                parts.add(part.header());
+                if (!isPart(part, parts.get(0), parts.size())) {
+                    return Download.UNREADABLE;
+                }
+                state.raw(part.messages().get(0).bytes());
+            } while (!in.isAtEnd());
+            QueueLedger ledger = QueueLedger.decode(host.policy(), frames.members(), state.toBytes());
+            Endpoint author = parts.get(0).sender();
+            if (ledger.state().position() != position) {
+                return Download.UNREADABLE;
+            }
+            long link = Math.max(ledger.state().link(), parts.get(0).head().number());
+            boolean isMember = frames.members().learn(link, now)
+                    && frames.members().roleOf(author, link).isPresent();
+            return new Download(Optional.of(author), isMember ? Optional.of(ledger) : Optional.empty());
+        } catch (FrameRefusedException | MalformedException e) {
+            return Download.UNREADABLE;
+        }
+    }
+
+    private static boolean isPart(OpenedFrame part, FrameHeader first, int number) {
+        FrameHeader header = part.header();
+        return header.sender().equals(first.sender())
+                && header.session().equals(first.session())
+                && header.number() == number
+                && part.messages().get(0).type().equals(TYPE);
+    }
+}

@@ -1,0 +1,52 @@
+package io.unibus.client.internal.queue.log;
+
+import io.unibus.client.Receipt;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.chain.RoomEpochs;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.QueueStorage;
+import io.unibus.client.internal.receive.LaneReports;
+import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.frame.FrameMessage;
+import java.util.concurrent.CompletableFuture;
+
+/** The room around a queue. Thread-safe. */
+public interface QueueHost {
+    ClientRuntime runtime();
+
+    RoomEpochs epochs();
+
+    EncryptedRoomCodec.FrameSigner signer();
+
+    /** Returns the reader of the log. */
+    HistoryPages pages();
+
+    QueueStorage storage();
+
+    LaneReports reports();
+
+    /** Appends a message to the log. Blocks while the outbox is full. */
+    CompletableFuture<Receipt> publish(FrameMessage message);
+
+    /** Returns whether the room's key is certain, so that something may be sealed. If not, has the chain fetched. */
+    boolean maySeal();
+
+    /** Tells the members of a worker, and returns the action that withdraws this. */
+    Runnable announce(ServiceOffer offer);
+
+    /** Ends the room after a failure. */
+    void failed(Throwable failure);
+
+    default HistoryPolicy policy() {
+        return epochs().sealingState().policy().history().orElseThrow();
+    }
+
+    /** Returns a task that may block, and that is repeated while no node answers it. */
+    default SerialTask task(Runnable work) {
+        return new SerialTask(runtime(), ClientRuntime.Work.CALLS, ClientFailures.despiteRefusals(work), this::failed);
+    }
+}

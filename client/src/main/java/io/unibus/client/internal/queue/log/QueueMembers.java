@@ -1,0 +1,81 @@
+package io.unibus.client.internal.queue.log;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.chain.RoomEpochs;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.RoomLink;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The roles and names of a room's members after each of its links. Thread-safe. */
+public final class QueueMembers implements QueueLedger.MemberRoles {
+    private final RoomEpochs epochs;
+
+    @GuardedBy("this")
+    private final Map<Endpoint, NavigableMap<Long, LinkAction>> changes = new HashMap<>();
+
+    @GuardedBy("this")
+    private final Map<Endpoint, Optional<MemberName>> names = new HashMap<>();
+
+    @GuardedBy("this")
+    private long lastLink;
+
+    QueueMembers(RoomEpochs epochs) {
+        this.epochs = epochs;
+    }
+
+    /**
+     * Fetches a link if needed, and returns whether it exists.
+     *
+     * @param arrivedAt when the frame came that names it, by the monotonic clock
+     */
+    boolean learn(long link, long arrivedAt) {
+        if (!epochs.fetchLink(link, arrivedAt)) {
+            return false;
+        }
+        long known = lastLink();
+        if (link > known) {
+            epochs.storedLinks(known + 1).forEach(this::add);
+        }
+        return true;
+    }
+
+    private synchronized long lastLink() {
+        return lastLink;
+    }
+
+    private synchronized void add(RoomLink link) {
+        if (link.number() == lastLink + 1) {
+            lastLink++;
+            for (LinkAction action : link.content().actions()) {
+                changes.computeIfAbsent(action.endpoint(), first -> new TreeMap<>())
+                        .put(lastLink, action);
+                if (action instanceof LinkAction.Add added) {
+                    names.put(added.endpoint(), added.name());
+                }
+            }
+        }
+    }
+
+    @Override
+    public synchronized Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
+        Map.Entry<Long, LinkAction> last =
+                changes.getOrDefault(endpoint, Collections.emptyNavigableMap()).floorEntry(link);
+        return last != null && last.getValue() instanceof LinkAction.Add added
+                ? Optional.of(added.role())
+                : Optional.empty();
+    }
+
+    /** Returns the last name of a present or former member. */
+    public synchronized Optional<MemberName> nameOf(Endpoint endpoint) {
+        return names.getOrDefault(endpoint, Optional.empty());
+    }
+}

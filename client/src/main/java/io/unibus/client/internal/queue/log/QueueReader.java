@@ -1,0 +1,369 @@
+package io.unibus.client.internal.queue.log;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.bus.BusMessage;
+import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.receive.LaneFollower;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feeds the {@link LiveLedger}: from a checkpoint, then from pages of the log, then from what the bus delivers. It skips no
+ * position, and begins anew when the log was trimmed ahead of it or restored. Thread-safe; closed by its queue.
+ */
+public final class QueueReader implements LaneFollower {
+    /** The size of delivered frames that wait, beyond which further ones are read from the log. */
+    private static final int MOST_WAITING_BYTES = 4 << 20;
+
+    private static final int FRAME_OVERHEAD = 128;
+
+    private record Delivered(StoredFrame frame, long arrivedAt) {
+        int size() {
+            return frame.bytes().length + FRAME_OVERHEAD;
+        }
+    }
+
+    /** A wait until the ledger has a position, or until a later reading of the log has ended without it. */
+    private record Wish(long position, CompletableFuture<Boolean> event) {}
+
+    private final QueueHost host;
+    private final ClientRuntime runtime;
+    private final LiveLedger live;
+    private final QueueFrames frames;
+    private final QueueCheckpoints checkpoints;
+    private final SerialTask task;
+
+    @GuardedBy("this")
+    private final ArrayDeque<Delivered> delivered = new ArrayDeque<>();
+
+    @GuardedBy("this")
+    private final List<Wish> wishes = new ArrayList<>();
+
+    @GuardedBy("this")
+    private int waitingBytes;
+
+    @GuardedBy("this")
+    private boolean isLinked;
+
+    /** The number of changes of the link, after each of which the log may be another; and that number at the last reading. */
+    @GuardedBy("this")
+    private long doubts = 1;
+
+    @GuardedBy("this")
+    private long resolvedDoubts;
+
+    @GuardedBy("this")
+    private boolean isReadingDue;
+
+    private final AtomicBoolean isAuditDue = new AtomicBoolean();
+
+    /** The position at which the ledger began; -1 while it must begin anew. Used only by the task, as are the next fields. */
+    private long origin = -1;
+
+    /** The bytes of the last frame that the ledger has applied. */
+    private byte @Nullable [] anchor;
+
+    private int lateAnswers;
+
+    public QueueReader(QueueHost host, LiveLedger live, QueueFrames frames, QueueCheckpoints checkpoints) {
+        this.host = host;
+        this.runtime = host.runtime();
+        this.live = live;
+        this.frames = frames;
+        this.checkpoints = checkpoints;
+        this.task = host.task(this::follow);
+    }
+
+    @Override
+    public void arrived(BusMessage message) {
+        Delivered next = new Delivered(
+                new StoredFrame(
+                        message.position(),
+                        message.storedAt().orElseGet(runtime::instant),
+                        message.id(),
+                        message.bytes()),
+                runtime.nanoTime());
+        synchronized (this) {
+            if (isLinked && waitingBytes + next.size() <= MOST_WAITING_BYTES) {
+                delivered.add(next);
+                waitingBytes += next.size();
+            } else {
+                isReadingDue = true;
+            }
+        }
+        task.request();
+    }
+
+    @Override
+    public synchronized void disconnected() {
+        isLinked = false;
+        doubts++;
+        live.setListening(false);
+        dropDelivered(Long.MAX_VALUE);
+    }
+
+    @Override
+    public void granted() {
+        synchronized (this) {
+            isLinked = true;
+            doubts++;
+        }
+        checkEnd();
+    }
+
+    /** Has everything read that the log has now. Never blocks. */
+    public void checkEnd() {
+        synchronized (this) {
+            isReadingDue = true;
+        }
+        task.request();
+    }
+
+    /** Returns the event that the ledger has the frame at a position, or that the log turned out not to have it. */
+    CompletableFuture<Boolean> readUpTo(long position) {
+        Wish wish = new Wish(position, new CompletableFuture<>());
+        synchronized (this) {
+            wishes.add(wish);
+        }
+        task.request();
+        return wish.event();
+    }
+
+    /** Has the ledger computed from the beginning of the log, unless it was. Returns the event that this is done. */
+    CompletableFuture<Boolean> audit() {
+        isAuditDue.set(true);
+        synchronized (this) {
+            doubts++;
+        }
+        return readUpTo(Long.MAX_VALUE);
+    }
+
+    /**
+     * Waits until the ledger has all that the log has now.
+     *
+     * @throws UnreachableException when nothing could be read for half a minute
+     */
+    public void awaitEnd() {
+        live.requireOpen();
+        AtomicLong reached = new AtomicLong(live.position());
+        JobWaits.awaitRead(
+                runtime,
+                readUpTo(Long.MAX_VALUE),
+                "queue " + host.epochs().room(),
+                () -> reached.getAndSet(live.position()) != reached.get()
+                        || host.pages().isReading()
+                        || checkpoints.isDownloading());
+        live.requireOpen();
+    }
+
+    private void follow() {
+        while (!live.isClosed()) {
+            long position = live.position();
+            grant(wish -> wish.position() <= position || wish.event().isDone());
+            Optional<Delivered> next = nextDelivered(position);
+            if (next.isPresent()) {
+                apply(next.get().frame(), next.get().arrivedAt());
+            } else if (needsReading(position)) {
+                read();
+            } else {
+                return;
+            }
+        }
+        close();
+    }
+
+    /** Returns the next frame, unless a reading must come first. A busy bus must not keep a wait for the end from ending. */
+    private synchronized Optional<Delivered> nextDelivered(long position) {
+        if (isInDoubt() || isReadingDue || wishes.stream().anyMatch(wish -> wish.position() == Long.MAX_VALUE)) {
+            return Optional.empty();
+        }
+        dropDelivered(position);
+        return Optional.ofNullable(delivered.peek()).filter(next -> next.frame().position() == position + 1);
+    }
+
+    /** Returns false also if the next frame has just arrived, since that has requested another run. */
+    private synchronized boolean needsReading(long position) {
+        return nextDelivered(position).isEmpty()
+                && (isReadingDue
+                        || !delivered.isEmpty()
+                        || wishes.stream().anyMatch(wish -> wish.position() > position));
+    }
+
+    private synchronized boolean isInDoubt() {
+        return resolvedDoubts != doubts || !isLinked;
+    }
+
+    private synchronized void dropDelivered(long upTo) {
+        while (!delivered.isEmpty() && delivered.element().frame().position() <= upTo) {
+            waitingBytes -= delivered.remove().size();
+        }
+    }
+
+    private void grant(Predicate<Wish> isMet) {
+        List<Wish> met = new ArrayList<>();
+        synchronized (this) {
+            wishes.removeIf(wish -> isMet.test(wish) && met.add(wish));
+        }
+        met.forEach(wish -> wish.event().complete(true));
+    }
+
+    private void read() {
+        long doubtsBefore;
+        long heardOf;
+        Set<Wish> wishesBefore;
+        synchronized (this) {
+            isReadingDue = false;
+            doubtsBefore = doubts;
+            heardOf = delivered.isEmpty() ? 0 : delivered.getLast().frame().position();
+            wishesBefore = Set.copyOf(wishes);
+        }
+        try {
+            readToEnd();
+            if (live.position() < heardOf) {
+                allowForLateNode();
+            }
+        } catch (RuntimeException e) {
+            checkEnd();
+            throw e;
+        }
+        lateAnswers = 0;
+        live.reachedEnd();
+        synchronized (this) {
+            resolvedDoubts = doubtsBefore;
+            dropDelivered(heardOf);
+            live.setListening(!isInDoubt());
+        }
+        live.wake();
+        grant(wishesBefore::contains);
+    }
+
+    private void allowForLateNode() {
+        if (lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
+            throw new UnreachableException("the node does not know the end of the queue yet");
+        }
+    }
+
+    private void readToEnd() {
+        if (isAuditDue.get()) {
+            if (origin > host.pages().range().beginning()) {
+                load(true);
+            }
+            isAuditDue.set(false);
+        } else if (anchor == null && origin > 0 && isInDoubt()) {
+            origin = -1; // no frame can show that the log is still that of its checkpoint
+        }
+        if (origin < 0 || !readPages()) {
+            origin = -1;
+            load(false);
+            if (!readPages()) {
+                throw new UnreachableException("the log of the queue was trimmed while it was read");
+            }
+        }
+    }
+
+    /** Reads up to the present end, and returns false if the log does not continue the ledger. */
+    private boolean readPages() {
+        for (long end = Long.MAX_VALUE; live.position() < end && !live.isClosed(); ) {
+            long position = live.position();
+            boolean checksAnchor = anchor != null && isInDoubt();
+            HistoryPage page = host.pages().after(checksAnchor ? position - 1 : position);
+            if (page.last() < position) {
+                allowForLateNode();
+                return false;
+            }
+            if (checksAnchor && !beginsWithAnchor(page, position)) {
+                return false;
+            }
+            end = Math.min(end, page.last());
+            if (checksAnchor && page.frames().size() == 1 && position < end) {
+                page = host.pages().after(position); // the anchor has filled the page
+            }
+            if (page.beginning() > position) {
+                return false;
+            }
+            long arrivedAt = runtime.nanoTime();
+            for (StoredFrame frame : page.frames()) {
+                if (frame.position() == live.position() + 1 && !live.isClosed()) {
+                    apply(frame, arrivedAt);
+                }
+            }
+            if (live.position() == position && position < end) {
+                throw new UnreachableException("the node does not show position " + (position + 1) + " of the queue");
+            }
+        }
+        return true;
+    }
+
+    private boolean beginsWithAnchor(HistoryPage page, long position) {
+        return page.frames().stream()
+                .findFirst()
+                .filter(frame -> frame.position() == position && Arrays.equals(frame.bytes(), anchor))
+                .isPresent();
+    }
+
+    /** Replaces the ledger with the newest or the oldest state that can be read. */
+    private void load(boolean isOldest) {
+        List<StoredCheckpoint> candidates = new ArrayList<>(host.storage().checkpoints());
+        List<StoredCheckpoint> unreadable = new ArrayList<>();
+        if (!isOldest) {
+            Collections.reverse(candidates);
+        } else if (host.pages().range().beginning() == 0) {
+            candidates.clear();
+        }
+        for (StoredCheckpoint candidate : candidates) {
+            Optional<QueueLedger> ledger = checkpoints
+                    .download(candidate)
+                    .orElseThrow(() -> new UnreachableException("the node has replaced a checkpoint of the queue"))
+                    .ledger();
+            if (ledger.isPresent()) {
+                begin(ledger.get(), Optional.of(candidate), unreadable);
+                return;
+            }
+            unreadable.add(candidate);
+        }
+        begin(checkpoints.emptyLedger(), Optional.empty(), unreadable);
+    }
+
+    private void begin(QueueLedger ledger, Optional<StoredCheckpoint> from, List<StoredCheckpoint> unreadable) {
+        origin = ledger.state().position();
+        anchor = null;
+        live.replace(ledger, from, unreadable);
+    }
+
+    private void apply(StoredFrame frame, long arrivedAt) {
+        Optional<QueueBatch> batch = frames.batchOf(
+                frame.bytes(),
+                arrivedAt,
+                refusal ->
+                        host.reports().refused(refusal.reason(), frame.bytes(), String.valueOf(refusal.getMessage())));
+        anchor = frame.bytes();
+        if (live.apply(frame, batch) == QueueLedger.Admission.OTHER_STATE && origin > 0) {
+            var unused = audit();
+        }
+    }
+
+    /** Ends all waits. Call it after the ledger was closed. */
+    public void close() {
+        disconnected();
+        grant(any -> true);
+    }
+}

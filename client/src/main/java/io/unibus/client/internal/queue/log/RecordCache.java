@@ -1,0 +1,199 @@
+package io.unibus.client.internal.queue.log;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.ClientException;
+import io.unibus.client.internal.http.QueueStorage;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.ledger.JobSource;
+import io.unibus.client.internal.queue.ledger.LedgerService;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.protocol.Endpoint;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.stream.StreamSupport;
+
+/**
+ * Finds the records with contents. It keeps the frames that were used last, and fetches others together with those that will
+ * probably be needed next. Thread-safe; closed by its queue.
+ */
+public final class RecordCache implements LedgerObserver {
+    private static final int MOST_BYTES = 8 << 20;
+    private static final int RECORD_OVERHEAD = 320;
+
+    /** The size of a request after which no further frame is added. It is also assumed of a frame that is not pinned. */
+    private static final int FETCH_BYTES = 512 << 10;
+
+    /** The number of waiting jobs whose frames may be fetched ahead. */
+    private static final int LOOKAHEAD = 1_024;
+
+    /** A record, and the member that has signed it. */
+    public record SignedRecord(QueueRecord record, Endpoint sender) {}
+
+    private record CachedFrame(QueueBatch batch, int size) {}
+
+    private record Request(
+            RecordRef wanted, Optional<JobSource> job, CompletableFuture<Optional<SignedRecord>> result) {}
+
+    private final QueueHost host;
+    private final LiveLedger live;
+    private final QueueFrames frames;
+    private final SerialTask task;
+
+    /** The frames by position, the least recently used first. */
+    @GuardedBy("live")
+    private final Map<Long, CachedFrame> cached = new LinkedHashMap<>(16, 0.75f, true);
+
+    @GuardedBy("live")
+    private final List<Request> requests = new ArrayList<>();
+
+    @GuardedBy("live")
+    private int cachedBytes;
+
+    private volatile boolean hasFailed;
+
+    public RecordCache(QueueHost host, LiveLedger live, QueueFrames frames) {
+        this.host = host;
+        this.live = live;
+        this.frames = frames;
+        this.task = host.task(this::fetchAll);
+    }
+
+    @Override
+    public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
+        counted.ifPresent(batch -> keep(frame, batch));
+    }
+
+    private void keep(StoredFrame frame, QueueBatch batch) {
+        CachedFrame entry = new CachedFrame(
+                batch, frame.bytes().length + RECORD_OVERHEAD * (batch.records().size() + 1));
+        synchronized (live) {
+            CachedFrame replaced = cached.put(frame.position(), entry);
+            cachedBytes += entry.size() - (replaced == null ? 0 : replaced.size());
+            for (Iterator<CachedFrame> oldest = cached.values().iterator(); cachedBytes > MOST_BYTES; oldest.remove()) {
+                cachedBytes -= oldest.next().size();
+            }
+        }
+    }
+
+    /** Returns a record; empty when the node does not have it. Tries until a node answers, or the result is cancelled. */
+    public CompletableFuture<Optional<SignedRecord>> read(RecordRef wanted) {
+        return read(wanted, Optional.empty());
+    }
+
+    /** Reads the record of a job that this client has taken, and so fetches those of the next jobs too. */
+    public CompletableFuture<Optional<SignedRecord>> readTaken(JobSource job) {
+        return read(job.record(), Optional.of(job));
+    }
+
+    private CompletableFuture<Optional<SignedRecord>> read(RecordRef wanted, Optional<JobSource> job) {
+        synchronized (live) {
+            live.requireOpen();
+            Optional<SignedRecord> found =
+                    Optional.ofNullable(cached.get(wanted.position())).flatMap(frame -> find(frame.batch(), wanted));
+            if (found.isPresent()) {
+                return CompletableFuture.completedFuture(found);
+            }
+            Request request = new Request(wanted, job, new CompletableFuture<>());
+            requests.add(request);
+            task.request();
+            return request.result();
+        }
+    }
+
+    /** Finds a record by its id, which comes from signed bytes. So a node cannot show another one at its position. */
+    private static Optional<SignedRecord> find(QueueBatch batch, RecordRef wanted) {
+        int index = batch.ids().indexOf(wanted.id());
+        return index < 0
+                ? Optional.empty()
+                : Optional.of(new SignedRecord(
+                        batch.records().get(index), batch.writer().sender()));
+    }
+
+    /** Returns whether frames are being downloaded. */
+    public boolean isReading() {
+        return task.isRunning() && !hasFailed;
+    }
+
+    private void fetchAll() {
+        for (Set<Long> positions = nextPositions(); !positions.isEmpty(); positions = nextPositions()) {
+            try {
+                fetch(positions);
+                hasFailed = false;
+            } catch (ClientException e) {
+                hasFailed = true;
+                throw e;
+            }
+        }
+    }
+
+    private void fetch(Set<Long> positions) {
+        Map<Long, QueueBatch> batches = new HashMap<>();
+        for (StoredFrame frame : host.storage().frames(List.copyOf(positions))) {
+            frames.batchOf(frame.bytes(), host.runtime().nanoTime()).ifPresent(batch -> {
+                batches.put(frame.position(), batch);
+                keep(frame, batch);
+            });
+        }
+        for (Request request : take(one -> positions.contains(one.wanted().position()))) {
+            request.result()
+                    .complete(Optional.ofNullable(batches.get(request.wanted().position()))
+                            .flatMap(batch -> find(batch, request.wanted())));
+        }
+    }
+
+    private List<Request> take(Predicate<Request> kind) {
+        List<Request> taken = new ArrayList<>();
+        synchronized (live) {
+            requests.removeIf(request -> kind.test(request) && taken.add(request));
+        }
+        return taken;
+    }
+
+    private Set<Long> nextPositions() {
+        synchronized (live) {
+            requests.removeIf(request -> request.result().isDone());
+            List<Long> wanted = new ArrayList<>();
+            requests.forEach(request -> wanted.add(request.wanted().position()));
+            requests.stream().findFirst().flatMap(Request::job).ifPresent(job -> wanted.addAll(positionsAfter(job)));
+            Set<Long> positions = new TreeSet<>();
+            long bytes = 0;
+            for (long position : wanted) {
+                if (bytes < FETCH_BYTES && positions.size() < QueueStorage.MOST_FRAMES && positions.add(position)) {
+                    int charge = live.state().space().chargeOf(position);
+                    bytes += charge == 0 ? FETCH_BYTES : charge;
+                }
+            }
+            return positions;
+        }
+    }
+
+    @GuardedBy("live")
+    private List<Long> positionsAfter(JobSource job) {
+        LedgerService service = live.state().services().get(job.terms().service());
+        return service == null
+                ? List.of()
+                : StreamSupport.stream(service.readyOf(job.submitter()).spliterator(), false)
+                        .limit(LOOKAHEAD)
+                        .map(next -> next.source().record().position())
+                        .filter(position -> !cached.containsKey(position))
+                        .toList();
+    }
+
+    /** Fails those who wait. Call it after the ledger was closed. */
+    public void close(ClientException reason) {
+        take(any -> true).forEach(request -> request.result().completeExceptionally(reason));
+    }
+}

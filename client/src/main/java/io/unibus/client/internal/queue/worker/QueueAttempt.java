@@ -1,0 +1,289 @@
+package io.unibus.client.internal.queue.worker;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.CallException;
+import io.unibus.client.internal.job.HandlerRun;
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.job.JobFailureException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** One attempt of this client. It lasts until the ledger has ended it and its handler has returned. Thread-safe. */
+final class QueueAttempt {
+    static final String CONTENT_MISSING = "content-missing";
+
+    private static final long PROGRESS_INTERVAL = Duration.ofSeconds(1).toNanos();
+    private static final long LONGEST_BACKOFF = Duration.ofHours(1).toMillis();
+
+    /** The time that an interrupted handler gets to stop, before its job goes on without it. */
+    private static final Duration TIME_LIMIT_GRACE = Duration.ofSeconds(5);
+
+    private static final Duration HAND_BACK_GRACE = Duration.ofMillis(500);
+
+    /** The job as it was taken. Only its final values may be read without the lock. */
+    final LedgerJob job;
+
+    final long token;
+    final int number;
+    final HandlerRun run = new HandlerRun();
+
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final LeaseClock clock;
+
+    /** The failed attempts since the job was submitted or retried by hand. */
+    private final int failures;
+
+    /** Completes when the outcome is decided, which ends the handler's waits. */
+    private final CompletableFuture<Boolean> decided = new CompletableFuture<>();
+
+    @GuardedBy("live")
+    private long begunAt = LeaseClock.NEVER;
+
+    @GuardedBy("live")
+    private boolean isRunning;
+
+    @GuardedBy("live")
+    private long limitAt = LeaseClock.NEVER;
+
+    @GuardedBy("live")
+    private long backoff = 1_000;
+
+    @GuardedBy("live")
+    private Optional<QueueRecord> outcome = Optional.empty();
+
+    /** The time at which the outcome is written although the handler has not returned. */
+    @GuardedBy("live")
+    private long overruleAt = LeaseClock.NEVER;
+
+    @GuardedBy("live")
+    private Optional<PendingWrite> written = Optional.empty();
+
+    @GuardedBy("live")
+    private Optional<String> progress = Optional.empty();
+
+    @GuardedBy("live")
+    private Optional<PendingWrite> writtenProgress = Optional.empty();
+
+    @GuardedBy("live")
+    private long progressAt;
+
+    /** Call it with the ledger's monitor. */
+    QueueAttempt(QueueLog log, LedgerJob job) {
+        this.log = log;
+        this.live = log.live();
+        this.clock = live.clock();
+        this.job = job;
+        this.token = job.token();
+        this.number = job.attempts();
+        this.failures = Math.max(0, job.terms().attempts() - (job.maxAttempts() - job.attempts()) - 1);
+    }
+
+    /** Returns the job in the present ledger, if this attempt holds it. */
+    Optional<LedgerJob> held() {
+        synchronized (live) {
+            return live.state()
+                    .job(job.id())
+                    .filter(now -> now.status() == LedgerJob.Status.RUNNING
+                            && now.token() == token
+                            && now.worker().orElseThrow().equals(log.writer().id()));
+        }
+    }
+
+    /** Returns whether the handler must be started now. The job of a group waits until it has half a lease left. */
+    boolean begin() {
+        synchronized (live) {
+            if (begunAt != LeaseClock.NEVER || outcome.isPresent() || (isInGroup() && clock.now() > leaseEnd(0.5))) {
+                return false;
+            }
+            begunAt = clock.now();
+            isRunning = true;
+            return true;
+        }
+    }
+
+    private boolean isInGroup() {
+        return !job.terms().group().isEmpty();
+    }
+
+    private long leaseEnd(double share) {
+        return log.writer().renewedAt() + (long) (job.terms().leaseNanos() * share);
+    }
+
+    /** Takes the options of the job's record, just before its handler runs. */
+    void started(QueueRecord.Submit record) {
+        synchronized (live) {
+            backoff = record.backoff();
+            if (record.timeLimit() > 0) {
+                limitAt = clock.now() + TimeUnit.MILLISECONDS.toNanos(record.timeLimit());
+                live.wake();
+            }
+        }
+    }
+
+    /** Follows the ledger and the clock, and returns whether the attempt is over. */
+    boolean review() {
+        synchronized (live) {
+            if (clock.isDue(limitAt)) {
+                limitAt = LeaseClock.NEVER;
+                CallException late = new CallException("time-limit", "the attempt has passed the job's time limit");
+                stop(late, failure(late.code(), late.getMessage(), Optional.of(nextBackoff())), TIME_LIMIT_GRACE);
+            }
+            if (isRunning && isInGroup() && clock.isDue(leaseEnd(0.9))) {
+                stop("this worker cannot renew the lease of a job in a group", TIME_LIMIT_GRACE);
+            }
+            if (!live.isCurrent()) {
+                return false;
+            }
+            Optional<LedgerJob> held = held();
+            if (held.isEmpty()) {
+                stop("this worker has lost the job", JobWaits.FOR_EVER);
+                return !isRunning;
+            }
+            if (held.get().isCancelling()) {
+                stop("the job was cancelled", JobWaits.FOR_EVER);
+            }
+            write();
+            return false;
+        }
+    }
+
+    @GuardedBy("live")
+    private void write() {
+        boolean isEnding = outcome.isPresent() && (!isRunning || clock.isDue(overruleAt));
+        if (progress.isPresent() && (isEnding || (isOver(writtenProgress) && clock.isDue(progressAt)))) {
+            writtenProgress =
+                    Optional.of(log.writer().write(new QueueRecord.Progress(job.id(), token, progress.get())));
+            progress = Optional.empty();
+            progressAt = clock.now() + PROGRESS_INTERVAL;
+        }
+        if (isEnding && isOver(written)) {
+            written = outcome.map(log.writer()::write);
+        }
+    }
+
+    private static boolean isOver(Optional<PendingWrite> write) {
+        return write.map(PendingWrite::isOver).orElse(true);
+    }
+
+    /** Returns whether its handler runs or will, or its outcome is in no batch yet. */
+    boolean takesSlot() {
+        synchronized (live) {
+            return isRunning || written.filter(PendingWrite::isSent).isEmpty();
+        }
+    }
+
+    /** Returns when its handler was started; {@link LeaseClock#NEVER} unless that runs. */
+    long runningSince() {
+        synchronized (live) {
+            return isRunning ? begunAt : LeaseClock.NEVER;
+        }
+    }
+
+    CompletableFuture<Boolean> decided() {
+        return decided;
+    }
+
+    void progress(String text) {
+        synchronized (live) {
+            if (progress.isEmpty()) {
+                live.wake();
+            }
+            progress = Optional.of(text);
+        }
+    }
+
+    /** Interrupts the handler, and releases the job at no cost of an attempt. */
+    void handBack() {
+        stop("this worker is stopping", HAND_BACK_GRACE);
+    }
+
+    private void stop(String why, Duration grace) {
+        synchronized (live) {
+            if (isRunning || outcome.isEmpty()) {
+                stop(
+                        new CallException(CallException.CANCELLED, why),
+                        new QueueRecord.Release(job.id(), token, 0),
+                        grace);
+            }
+        }
+    }
+
+    @GuardedBy("live")
+    private void stop(CallException reason, QueueRecord record, Duration grace) {
+        run.cancel(reason);
+        if (!grace.equals(JobWaits.FOR_EVER)) {
+            overruleAt = Math.min(overruleAt, clock.now() + grace.toNanos());
+        }
+        decide(record);
+    }
+
+    /** Ends the attempt at the wish of its handler. The record is written when that has returned, or has had its time to. */
+    void leave(String why, QueueRecord record) {
+        synchronized (live) {
+            run.discard(new CallException(CallException.CANCELLED, why));
+            overruleAt = Math.min(overruleAt, clock.now() + TIME_LIMIT_GRACE.toNanos());
+            decide(record);
+        }
+        live.wake();
+    }
+
+    @GuardedBy("live")
+    private void decide(QueueRecord record) {
+        outcome = outcome.or(() -> Optional.of(record));
+        decided.complete(true);
+    }
+
+    /** Takes the end of the handler; empty if it was cancelled. */
+    void returned(Optional<HandlerRun.Outcome> end) {
+        synchronized (live) {
+            isRunning = false;
+            limitAt = LeaseClock.NEVER;
+            if (end.orElse(null) instanceof HandlerRun.Replied replied) {
+                decide(new QueueRecord.Done(
+                        job.id(),
+                        token,
+                        new QueueContent(
+                                replied.result().type(), replied.result().bytes())));
+            } else if (end.orElse(null) instanceof HandlerRun.Threw threw) {
+                decide(failure(threw.code(), threw.text(), delayAfter(threw)));
+            }
+        }
+        live.wake();
+    }
+
+    /** Returns empty for a failure that another attempt would repeat. */
+    @GuardedBy("live")
+    private Optional<Duration> delayAfter(HandlerRun.Threw threw) {
+        if (threw.thrown() instanceof JobFailureException chosen) {
+            return chosen.delay();
+        }
+        return threw.code().equals(CallException.TOO_LARGE) ? Optional.empty() : Optional.of(nextBackoff());
+    }
+
+    @GuardedBy("live")
+    private Duration nextBackoff() {
+        double doubled = Math.min(backoff * Math.pow(2, failures), (double) Math.max(backoff, LONGEST_BACKOFF));
+        return Duration.ofMillis((long) (doubled * (0.75 + log.host().runtime().jitter() / 2)));
+    }
+
+    private QueueRecord failure(String code, String text, Optional<Duration> delay) {
+        return new QueueRecord.Fail(
+                job.id(),
+                token,
+                code,
+                text,
+                delay.isEmpty(),
+                delay.map(wait -> log.host().runtime().millis() + wait.toMillis())
+                        .orElse(0L));
+    }
+}

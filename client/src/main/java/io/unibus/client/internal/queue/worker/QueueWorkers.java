@@ -1,0 +1,253 @@
+package io.unibus.client.internal.queue.worker;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.ledger.JobSource;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerService;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.log.LedgerObserver;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.QueueWriter;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.job.JobHandler;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** The services of this client in a queue. It asks for jobs, and runs those that the ledger says this client holds. Thread-safe. */
+public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSource {
+    /** The time for which a batch waits for handlers that have just begun, so that quick jobs share one frame. */
+    private static final long LINGER = Duration.ofMillis(2).toNanos();
+
+    private record AttemptKey(QueueId job, long token) {}
+
+    private final QueueLog log;
+    private final LiveLedger live;
+
+    @GuardedBy("live")
+    private final Map<String, Service> services = new LinkedHashMap<>();
+
+    @GuardedBy("live")
+    private final Map<AttemptKey, QueueAttempt> attempts = new LinkedHashMap<>();
+
+    @GuardedBy("live")
+    private boolean isLeaving;
+
+    private final class Service implements ServiceHandle {
+        final ServiceOffer offer;
+        final JobHandler handler;
+        final Runnable withdrawal;
+        final TakeRanks ranks = new TakeRanks(log.writer().id(), live.clock());
+
+        Service(ServiceOffer offer, JobHandler handler, Runnable withdrawal) {
+            this.offer = offer;
+            this.handler = handler;
+            this.withdrawal = withdrawal;
+        }
+
+        /** {@inheritDoc} Their outcomes are stored by then. */
+        @Override
+        public boolean awaitIdle(Duration limit) {
+            return log.host()
+                    .runtime()
+                    .await(
+                            () -> attemptsOf(offer.name()).stream()
+                                    .allMatch(attempt -> live.isClosed() && attempt.runningSince() == LeaseClock.NEVER),
+                            limit);
+        }
+
+        @Override
+        public void close() {
+            if (remove(this)) {
+                withdrawal.run();
+            }
+        }
+    }
+
+    public QueueWorkers(QueueLog log) {
+        this.log = log;
+        this.live = log.live();
+    }
+
+    public ServiceHandle add(ServiceOffer offer, JobHandler handler) {
+        Service service = new Service(offer, handler, log.host().announce(offer));
+        synchronized (live) {
+            services.put(offer.name(), service);
+        }
+        live.wake();
+        return service;
+    }
+
+    private boolean remove(Service service) {
+        synchronized (live) {
+            return services.remove(service.offer.name(), service);
+        }
+    }
+
+    private List<QueueAttempt> attemptsOf(String service) {
+        synchronized (live) {
+            return attempts.values().stream()
+                    .filter(attempt -> attempt.job.terms().service().equals(service))
+                    .toList();
+        }
+    }
+
+    private Optional<Service> serviceFor(JobSource job) {
+        synchronized (live) {
+            return isLeaving
+                    ? Optional.empty()
+                    : Optional.ofNullable(services.get(job.terms().service()))
+                            .filter(service -> service.offer.allows(job.submitter()));
+        }
+    }
+
+    /** Returns whether this client would run a job. */
+    public boolean worksOn(JobSource job) {
+        return serviceFor(job).isPresent();
+    }
+
+    public boolean hasServices() {
+        synchronized (live) {
+            return !services.isEmpty();
+        }
+    }
+
+    @Override
+    public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
+        synchronized (live) {
+            List<QueueRecord> records = counted.filter(batch -> live.isCurrent())
+                    .map(QueueBatch::records)
+                    .orElse(List.of());
+            for (int i = 0; i < records.size(); i++) {
+                if (records.get(i) instanceof QueueRecord.Take take && services.containsKey(take.service())) {
+                    services.get(take.service())
+                            .ranks
+                            .took(
+                                    counted.orElseThrow().writer(),
+                                    effect.verdicts().get(i).jobs().size(),
+                                    take.slots());
+                }
+            }
+        }
+    }
+
+    @Override
+    public void review() {
+        synchronized (live) {
+            Set<LedgerJob> held = live.isCurrent() ? held() : Set.of();
+            long shortestLease = LeaseClock.NEVER;
+            for (LedgerJob job : held) {
+                QueueAttempt attempt = attempts.computeIfAbsent(
+                        new AttemptKey(job.id(), job.token()), first -> new QueueAttempt(log, job));
+                if (!job.isCancelling() && attempt.begin()) {
+                    serviceFor(job.source())
+                            .ifPresentOrElse(service -> QueuedJob.start(log, attempt, service.handler), () -> {
+                                attempt.handBack(); // the service was closed while its take was on its way
+                                attempt.returned(Optional.empty());
+                            });
+                }
+                shortestLease = Math.min(shortestLease, job.terms().leaseNanos());
+            }
+            attempts.values().removeIf(QueueAttempt::review);
+            if (!held.isEmpty() && live.clock().isDue(log.writer().renewedAt() + shortestLease / 3)) {
+                log.writer().renew();
+            }
+        }
+    }
+
+    @GuardedBy("live")
+    private Set<LedgerJob> held() {
+        return live.state().writer(log.writer().id()).held();
+    }
+
+    @Override
+    public boolean expectsOutcomes() {
+        synchronized (live) {
+            OptionalLong latest = attempts.values().stream()
+                    .mapToLong(QueueAttempt::runningSince)
+                    .filter(since -> since != LeaseClock.NEVER)
+                    .max();
+            return latest.isPresent() && !live.clock().isDue(latest.getAsLong() + LINGER);
+        }
+    }
+
+    @Override
+    public List<QueueRecord.Take> takes() {
+        List<QueueRecord.Take> takes = new ArrayList<>();
+        synchronized (live) {
+            if (!isLeaving && live.isListening()) {
+                services.values().forEach(service -> takeFor(service).ifPresent(takes::add));
+            }
+        }
+        return takes;
+    }
+
+    /** Returns a take if it would get a job. One always follows an outcome, where it costs no frame and tells of the free slot. */
+    @GuardedBy("live")
+    private Optional<QueueRecord.Take> takeFor(Service service) {
+        ServiceOffer offer = service.offer;
+        List<QueueAttempt> own = attemptsOf(offer.name());
+        int busy = (int) own.stream().filter(QueueAttempt::takesSlot).count();
+        LedgerService jobs = live.state().services().get(offer.name());
+        if (busy >= offer.concurrency() || jobs == null) {
+            return Optional.empty();
+        }
+        QueueRecord.Take take = new QueueRecord.Take(
+                offer.name(),
+                offer.concurrency() - busy,
+                offer.allowed(),
+                offer.rateLimit().map(ServiceOffer.StartRate::starts).orElse(0),
+                offer.rateLimit().map(rate -> rate.period().toMillis()).orElse(0L));
+        if (busy < own.size()) {
+            return Optional.of(take);
+        }
+        if (!live.clock()
+                .isPast(jobs.nextStart(take, live.state().writer(log.writer().id())))) {
+            service.ranks.stopWaiting();
+            return Optional.empty();
+        }
+        int ready = offer.rateLimit().isPresent() ? 1 : jobs.readyFor(take);
+        return service.ranks.isTurn(take.slots(), ready) ? Optional.of(take) : Optional.empty();
+    }
+
+    /** Takes no further job. Those that run go on. */
+    public void leave() {
+        synchronized (live) {
+            isLeaving = true;
+        }
+    }
+
+    /** Returns whether no handler runs, and all outcomes are stored. */
+    public boolean isIdle() {
+        synchronized (live) {
+            return attempts.isEmpty() && holdsNothing();
+        }
+    }
+
+    public boolean holdsNothing() {
+        synchronized (live) {
+            return held().isEmpty();
+        }
+    }
+
+    /** Interrupts all handlers, and releases their jobs. */
+    public void handBack() {
+        synchronized (live) {
+            isLeaving = true;
+            attempts.values().forEach(QueueAttempt::handBack);
+        }
+        live.wake();
+    }
+}

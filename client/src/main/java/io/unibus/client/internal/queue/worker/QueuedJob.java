@@ -1,0 +1,283 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.CallException;
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.OutcomeUnknownException;
+import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.job.HandlerRun;
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.RecordCache;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueInput;
+import io.unibus.client.internal.queue.record.QueueLimits;
+import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobSleepException;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** An attempt as its handler sees it. Thread-safe. */
+final class QueuedJob implements IncomingJob {
+    private static final MessageType SLEEP = new MessageType("unibus/sleep");
+
+    private final QueueLog log;
+    private final QueueAttempt attempt;
+    private final LedgerJob job;
+    private final QueueRecord.Submit record;
+
+    private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record) {
+        this.log = log;
+        this.attempt = attempt;
+        this.job = attempt.job;
+        this.record = record;
+    }
+
+    /** Fetches the content of an attempt, and then runs its handler on a thread of its own. */
+    static void start(QueueLog log, QueueAttempt attempt, JobHandler handler) {
+        CompletableFuture<Optional<RecordCache.SignedRecord>> content =
+                log.records().readTaken(attempt.job.source());
+        var unused = attempt.decided().thenRun(() -> content.cancel(false));
+        var unusedToo = content.whenCompleteAsync(
+                (found, failure) -> {
+                    try {
+                        attempt.returned(failure == null ? run(log, attempt, found, handler) : Optional.empty());
+                    } catch (RuntimeException | Error e) {
+                        log.host().failed(e);
+                    }
+                },
+                log.host().runtime().executor(ClientRuntime.Work.CALLS));
+    }
+
+    /** Runs the handler only on what the submitter has signed, whatever a checkpoint has said about the job. */
+    private static Optional<HandlerRun.Outcome> run(
+            QueueLog log, QueueAttempt attempt, Optional<RecordCache.SignedRecord> found, JobHandler handler) {
+        QueueRecord.Submit record = found.flatMap(signed -> QueueLog.submissionOf(attempt.job, signed))
+                .orElse(null);
+        if (record == null || record.content().file().isPresent()) {
+            CallException missing = record == null
+                    ? missing("the signed record of job " + attempt.job.id())
+                    : new CallException(
+                            QueueAttempt.CONTENT_MISSING,
+                            "the content of the job is a stored file: upgrade its workers");
+            log.host().reports().handlerFailed(missing);
+            return Optional.of(new HandlerRun.Threw(missing.code(), missing.getMessage(), missing));
+        }
+        if (attempt.job.schedule().isEmpty()
+                && record.due() > log.host().runtime().millis()) {
+            attempt.leave(
+                    "the job is not due yet", new QueueRecord.Release(attempt.job.id(), attempt.token, record.due()));
+        }
+        attempt.started(record);
+        return attempt.run.run(
+                handler, new QueuedJob(log, attempt, record), log.host().reports()::handlerFailed);
+    }
+
+    private static CallException missing(String what) {
+        return new CallException(
+                QueueAttempt.CONTENT_MISSING, "the node does not show " + what + ": check the node, and retry the job");
+    }
+
+    @Override
+    public String id() {
+        return job.id().toString();
+    }
+
+    @Override
+    public String service() {
+        return job.terms().service();
+    }
+
+    @Override
+    public int attempt() {
+        return attempt.number;
+    }
+
+    @Override
+    public Endpoint submitter() {
+        return job.source().submitter();
+    }
+
+    @Override
+    public Optional<MemberName> submitterName() {
+        return log.members().nameOf(submitter());
+    }
+
+    @Override
+    public MessageType type() {
+        return record.content().type();
+    }
+
+    @Override
+    public byte[] bytes() {
+        return record.content().bytes().clone();
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return record.headers();
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return cancellation().isPresent();
+    }
+
+    @Override
+    public Optional<CallException> cancellation() {
+        return attempt.run.cancellation();
+    }
+
+    @Override
+    public void giveUp() {
+        attempt.leave("the handler has given the job up", new QueueRecord.Evict(job.id(), attempt.token, 0));
+    }
+
+    @Override
+    public void handBack() {
+        attempt.leave("the handler has handed the job back", new QueueRecord.Release(job.id(), attempt.token, 0));
+    }
+
+    @Override
+    public void reply(MessageType type, byte[] bytes) {
+        attempt.run.reply(type, bytes);
+    }
+
+    @Override
+    public void progress(String text) {
+        attempt.progress(QueueLimits.requireProgress(text));
+    }
+
+    @Override
+    public Optional<CallPart> findStep(String name) {
+        QueueLimits.requireName("step", name);
+        return stepsSoFar().stream()
+                .filter(step -> step.name().equals(name))
+                .findFirst()
+                .map(step -> {
+                    QueueRecord found = await(log.records().read(step.value()))
+                            .map(RecordCache.SignedRecord::record)
+                            .orElse(null);
+                    if (found instanceof QueueRecord.Step stored
+                            && stored.job().equals(job.id())
+                            && stored.name().equals(name)) {
+                        return stored.value().toPart();
+                    }
+                    throw missing("a step of job " + job.id());
+                });
+    }
+
+    /** Returns the stored steps. While the ledger begins anew it waits, since an older state would have a step run twice. */
+    private List<LedgerJob.Step> stepsSoFar() {
+        LiveLedger live = log.live();
+        while (true) {
+            synchronized (live) {
+                requireUndecided();
+                if (live.isCurrent()) {
+                    return attempt.held()
+                            .orElseThrow(
+                                    () -> new CallException(CallException.CANCELLED, "this worker has lost the job"))
+                            .steps();
+                }
+            }
+            block(() -> log.host()
+                    .runtime()
+                    .await(() -> live.isCurrent() || attempt.decided().isDone(), JobWaits.PATIENCE));
+        }
+    }
+
+    @Override
+    public CallPart storeStep(String name, MessageType type, byte[] bytes) {
+        QueueRecord.Step step = new QueueRecord.Step(
+                job.id(), attempt.token, name, new QueueContent(type, HandlerRun.copyOfValue(bytes)));
+        Optional<CallPart> stored = findStep(name);
+        while (stored.isEmpty()) {
+            if (stepsSoFar().size() >= QueueLimits.MOST_STEPS) {
+                throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
+            }
+            stored = write(step) ? Optional.of(step.value().toPart()) : findStep(name);
+        }
+        return stored.get();
+    }
+
+    /** Returns whether the step is known to be stored. */
+    private boolean write(QueueRecord.Step step) {
+        try {
+            RecordVerdict.Kind verdict =
+                    await(log.writer().write(step).effects()).get(0).verdict().kind();
+            if (verdict == RecordVerdict.Kind.FULL) {
+                throw new CallException(
+                        "queue-full", "the queue has no space for a step: store less, or use a larger queue");
+            }
+            return verdict == RecordVerdict.Kind.APPLIED;
+        } catch (OutcomeUnknownException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void sleep(String name, Duration duration) {
+        ClientRuntime runtime = log.host().runtime();
+        long planned = runtime.millis() + QueueLimits.requireDelay(duration).toMillis();
+        CallPart stored =
+                storeStep(name, SLEEP, new QueueOutput().number(planned).toBytes());
+        if (!stored.type().equals(SLEEP)) {
+            throw new MalformedException(
+                    "step", "a step of this job has the name of this sleep: give each a name of its own");
+        }
+        long until = new QueueInput(ByteBuffer.wrap(stored.bytes())).time();
+        if (until > runtime.millis()) {
+            attempt.leave("the job sleeps", new QueueRecord.Release(job.id(), attempt.token, until));
+            throw new JobSleepException(Instant.ofEpochMilli(until));
+        }
+    }
+
+    /** Waits for as long as the attempt lasts. */
+    private <T> T await(CompletableFuture<T> event) {
+        try {
+            block(() ->
+                    log.host().runtime().await(CompletableFuture.anyOf(event, attempt.decided()), JobWaits.FOR_EVER));
+            return JobWaits.valueOf(event);
+        } finally {
+            event.cancel(false);
+        }
+    }
+
+    /** Runs a wait, and reports the end of the attempt in place of the interrupt that it causes. */
+    private void block(Runnable wait) {
+        try {
+            wait.run();
+        } catch (ClientClosedException e) {
+            requireUndecided();
+            throw e;
+        }
+        requireUndecided();
+    }
+
+    private void requireUndecided() {
+        Optional<CallException> reason = cancellation();
+        if (reason.isPresent() || attempt.decided().isDone()) {
+            throw reason.orElseGet(() -> new CallException(CallException.ENDED, "the handler of the job has returned"));
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "IncomingJob[" + job.id() + ", attempt " + attempt.number + "]";
+    }
+}

@@ -1,0 +1,70 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.record.WriterId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The order in which the workers of a service take new jobs: the one with the most free slots first. It only spares takes that
+ * would get nothing, so the workers need not agree on it. Not thread-safe.
+ */
+final class TakeRanks {
+    private static final long STEP = Duration.ofMillis(20).toNanos();
+    private static final int LAST_RANK = 10;
+    private static final int MOST_WORKERS = 256;
+
+    private final WriterId self;
+    private final LeaseClock clock;
+
+    /** The slots that each worker had left after its last take, in the order of those takes. */
+    private final Map<WriterId, Integer> free = new LinkedHashMap<>();
+
+    private long waitingSince = LeaseClock.NEVER;
+
+    TakeRanks(WriterId self, LeaseClock clock) {
+        this.self = self;
+        this.clock = clock;
+    }
+
+    void took(WriterId worker, int taken, int slots) {
+        free.remove(worker);
+        if (taken < slots && free.size() < MOST_WORKERS) {
+            free.put(worker, slots - taken);
+        }
+        if (taken > 0) {
+            stopWaiting();
+        }
+    }
+
+    void stopWaiting() {
+        waitingSince = LeaseClock.NEVER;
+    }
+
+    /** Returns whether this worker should take now. Workers that let their turn pass lose their rank. */
+    boolean isTurn(int ownSlots, int readyJobs) {
+        List<WriterId> ahead = new ArrayList<>();
+        int slotsAhead = 0;
+        boolean isBeforeSelf = true;
+        for (Map.Entry<WriterId, Integer> other : free.entrySet()) {
+            if (other.getKey().equals(self)) {
+                isBeforeSelf = false;
+            } else if (other.getValue() > ownSlots || (other.getValue() == ownSlots && isBeforeSelf)) {
+                ahead.add(other.getKey());
+                slotsAhead += other.getValue();
+            }
+        }
+        if (readyJobs > slotsAhead || !free.containsKey(self)) {
+            return true;
+        }
+        waitingSince = Math.min(waitingSince, clock.now());
+        boolean isTurn = clock.isDue(waitingSince + Math.min(ahead.size(), LAST_RANK) * STEP);
+        if (isTurn) {
+            ahead.forEach(free::remove);
+        }
+        return isTurn;
+    }
+}
