@@ -79,6 +79,7 @@ export class Bus implements AsyncDisposable {
 
   /** Creates a room, and owns it. */
   async createRoom(subject?: string, options?: CreateRoomOptions): Promise<Room> {
+    this.#gateway.checkQueueOptions(options?.queue);
     return new Room(this.#gateway, this.#services, await this.#gateway.request('rooms.create', { ...options, subject }));
   }
 

@@ -1,3 +1,5 @@
+import type { Job } from './types.js';
+
 /** An error of unibus. Decide by {@link code}; the message is for people. */
 export class UnibusError extends Error {
   override name = 'UnibusError';
@@ -21,6 +23,43 @@ export class CallError extends UnibusError {
   constructor(code: string, message: string, options?: ErrorOptions & { ran?: CallError['ran'] }) {
     super(code, message, options);
     this.ran = options?.ran ?? 'yes';
+  }
+}
+
+/** A handler throws it to fail its job for good, whatever attempts are left. All members can read its code and its message. */
+export class PermanentError extends CallError {
+  override name = 'PermanentError';
+}
+
+/** A handler throws it to end its attempt. If the job has another, that begins after `delayMs` instead of the backoff. */
+export class RetryAfterError extends CallError {
+  override name = 'RetryAfterError';
+  readonly delayMs: number;
+
+  constructor(code: string, message: string, delayMs: number, options?: ErrorOptions) {
+    super(code, message, options);
+    if (!Number.isFinite(delayMs)) throw new RangeError(`The delay must be a number of milliseconds, not ${delayMs}`);
+    this.delayMs = Math.ceil(Math.max(delayMs, 0));
+  }
+}
+
+/** Ends a handler whose job sleeps. Let it pass: the job sleeps whatever the handler does after it. */
+export class JobSleep extends Error {
+  override name = 'JobSleep';
+}
+
+/**
+ * `submitAll` has stopped at a job, whose failure gives the code. After `outcome-unknown`, `cancelled` or the loss of the gateway,
+ * further jobs may be stored too. Jobs with keys are safe to submit again.
+ */
+export class BulkSubmitError extends UnibusError {
+  override name = 'BulkSubmitError';
+  /** The jobs that were stored, which are the first ones of the list. */
+  readonly accepted: readonly Job[];
+
+  constructor(code: string, message: string, accepted: readonly Job[], options?: ErrorOptions) {
+    super(code, message, options);
+    this.accepted = accepted;
   }
 }
 

@@ -31,6 +31,7 @@ export interface Hello {
   protocol: number;
   version: string;
   endpoint: string;
+  queues?: boolean;
   limits: { lineBytes: number; requests: number; requestBytes: number; streams: number };
 }
 
@@ -57,6 +58,7 @@ export class Gateway {
   readonly #ended = deferred();
   #budgets: Partial<Record<Lane, Budget>> = {};
   #lineBytes = Number.POSITIVE_INFINITY;
+  #hasQueues = false;
   #lastId = 0;
   #refusal: GatewayError | undefined;
 
@@ -94,7 +96,14 @@ export class Gateway {
       part: new Budget((requests - streams) / 2, requestBytes / 2),
       stream: new Budget(streams * 0.75, requestBytes / 8),
     };
+    this.#hasQueues = hello.queues ?? false;
     return hello;
+  }
+
+  /** Refuses options of queues if the gateway would ignore them. */
+  checkQueueOptions(...options: unknown[]): void {
+    if (this.#hasQueues || options.every((option) => option === undefined || option === false)) return;
+    throw new GatewayError('gateway-incompatible', 'This command unibus has no queues: install version 0.3 or newer');
   }
 
   async request<T>(method: string, params: Abortable & Fields, lane: Lane = 'request'): Promise<T> {
@@ -189,7 +198,7 @@ export class Gateway {
       if (method === 'item') receiver?.item?.(params.value, params.seq);
       else if (method === 'open') receiver?.open?.();
       else if (method === 'end') receiver?.end({});
-      else if (method === 'cancelled') this.forget(params.stream)?.fail(decodeError(params.error));
+      else if (method === 'cancelled') receiver?.fail(decodeError(params.error));
     } else if (id === undefined || id === null) {
       this.#log(text); // such as a warning of the Java machine
     } else if (error) {

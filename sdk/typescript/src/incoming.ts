@@ -1,9 +1,10 @@
 import { Buffer } from 'node:buffer';
-import { CallError, UnibusError } from './errors.js';
+import { CallError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 import type { Gateway, Lane } from './gateway.js';
 import { Inbox } from './inbox.js';
+import { type JobSteps, type StepStore, stepsOf } from './steps.js';
 import type { Body, Content, Instance } from './types.js';
-import { decode, encodeBody, type Fields, isObject } from './wire.js';
+import { decode, encode, encodeBody, type Fields, isObject } from './wire.js';
 
 /** Any member can call, so what is read whole has a limit. */
 const WHOLE_BYTES = 16 * 1024 * 1024;
@@ -33,10 +34,16 @@ export interface IncomingJob extends Content {
   readonly attempt: number;
   readonly submitter: string;
   readonly submitterName?: string;
-  /** Aborts when this worker has lost the job. */
+  /** Aborts when the job is cancelled or lost, when it sleeps, and at its time limit. */
   readonly signal: AbortSignal;
-  /** Leaves the job to another attempt, which begins when the lease is over. What the handler returns is ignored. */
+  /** Leaves the job to another attempt, as if this worker had died. What the handler returns is ignored. */
   giveUp(): void;
+}
+
+/** An {@link IncomingJob} with all that a queue adds. */
+export interface QueueJob extends IncomingJob, JobSteps {
+  /** The submitter's headers, by their names in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
 }
 
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler that returns nothing has the type void
@@ -45,8 +52,11 @@ type Answer = Body | undefined | void;
 /** Returns the reply, or yields its parts. The caller gets code and message of a {@link CallError}, and of other errors only the name. */
 export type CallHandler = (call: IncomingCall) => Answer | AsyncIterable<Body> | Promise<Answer | AsyncIterable<Body>>;
 
-/** Returns the result. An error fails the job for good. */
+/** Returns the result. After an error, a queue tries the job again, and a room with history fails it for good. */
 export type JobHandler = (job: IncomingJob) => Answer | Promise<Answer>;
+
+/** A {@link JobHandler} that may use headers, progress, steps and sleeps. */
+export type QueueJobHandler = (job: QueueJob) => Answer | Promise<Answer>;
 
 /** A stream that the gateway has opened for one call or job. */
 export class IncomingStream {
@@ -79,8 +89,14 @@ export class IncomingStream {
     return call;
   }
 
-  asJob(): IncomingJob {
-    return Object.assign(decode<IncomingJob>(this.#fields), {
+  asJob(): QueueJob {
+    const queue: StepStore = {
+      progress: (text) => this.#request('progress', { text }),
+      find: async (name) => (await this.#request<{ value?: Content }>('steps.find', { name })).value,
+      store: (name, value) => this.#request('steps.store', { name, ...encodeBody(value) }),
+      beginSleep: async (name, durationMs) => (await this.#request<{ asleep: boolean }>('sleep', { name, durationMs })).asleep,
+    };
+    return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, this.#abort), {
       signal: this.#abort.signal,
       giveUp: () => this.cancel('The job was given up'),
     });
@@ -99,6 +115,8 @@ export class IncomingStream {
     } catch (error) {
       await this.#finishWith(error, report);
     } finally {
+      // A queue waits to learn that the handler of a cancelled or sleeping job has ended.
+      if (this.#abort.signal.aborted) this.#gateway.cancel(this.#inbox.id);
       this.#gateway.forget(this.#inbox.id);
       this.#inbox.discard('ended');
     }
@@ -113,9 +131,9 @@ export class IncomingStream {
     // A `no-worker` or `deadline` of a call that the handler has made itself would mislead this one's caller.
     const isForCaller = error instanceof CallError && error.ran === 'yes';
     if (!isForCaller) report(error);
-    const { code, message } = isForCaller ? error : { code: 'failed', message: `the handler has failed with ${nameOf(error)}` };
+    const told = isForCaller ? handlerError(error) : { code: 'failed', message: `the handler has failed with ${nameOf(error)}` };
     try {
-      await this.#finish({ error: { code, message } });
+      await this.#finish({ error: told });
     } catch (refusal) {
       if (isForCaller && !(refusal instanceof CallError)) await this.#finishWith(refusal, report);
       else this.cancel('The handler has failed');
@@ -123,6 +141,7 @@ export class IncomingStream {
   }
 
   #isDueToEnd(error: unknown): boolean {
+    if (this.#abort.signal.reason instanceof JobSleep) return true;
     return this.#abort.signal.aborted && (error instanceof UnibusError || (error instanceof Error && error.name === 'AbortError'));
   }
 
@@ -142,11 +161,15 @@ export class IncomingStream {
 
   async #say(method: string, params: Fields, lane: Lane): Promise<void> {
     try {
-      await this.#gateway.request(method, { stream: this.#inbox.id, ...params, signal: this.#abort.signal }, lane);
+      await this.#request(method, params, lane);
     } catch (error) {
       if (tellsOfEnd(error)) this.#cancelWith(error); // the refusal of a part can come before the notice that the call has ended
       throw error;
     }
+  }
+
+  #request<T>(method: string, params: Fields, lane: Lane = 'part'): Promise<T> {
+    return this.#gateway.request(method, { stream: this.#inbox.id, ...params, signal: this.#abort.signal }, lane);
   }
 
   #cancelWith(error: unknown): void {
@@ -169,6 +192,16 @@ export async function readWhole(parts: AsyncIterable<Content>): Promise<Uint8Arr
     chunks.push(data);
   }
   return new Uint8Array(Buffer.concat(chunks));
+}
+
+function handlerError(error: CallError): Fields {
+  const { code, message } = error;
+  return encode({
+    code,
+    message,
+    permanent: error instanceof PermanentError,
+    retryAfterMs: error instanceof RetryAfterError ? error.delayMs : undefined,
+  });
 }
 
 function tellsOfEnd(error: unknown): boolean {

@@ -1,5 +1,6 @@
 import type { Gateway } from './gateway.js';
-import type { CallHandler, JobHandler } from './incoming.js';
+import type { CallHandler, QueueJobHandler } from './incoming.js';
+import { type Change, type JobFields, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
 import type { Service, Services } from './services.js';
 import { type Call, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';
 import type {
@@ -9,20 +10,24 @@ import type {
   Content,
   Instance,
   Job,
+  JobListOptions,
+  JobRequest,
+  JobSchedule,
   Member,
   Message,
   OfferOptions,
   PresenceEvent,
+  QueueStats,
   Receipt,
   Reply,
   Role,
   RoomInfo,
+  ScheduleRequest,
   StartOptions,
   SubmitOptions,
+  WorkOptions,
 } from './types.js';
 import { encodeBody, type Fields } from './wire.js';
-
-type JobFields = Omit<Job, 'result'>;
 
 /** A room that this identity has joined. Its fields are those of that moment. */
 export class Room {
@@ -32,15 +37,18 @@ export class Room {
   readonly encrypted: boolean;
   /** The limits of the history, if the room keeps one. */
   readonly retention: RoomInfo['history'];
+  /** Is true if the room is a queue. */
+  readonly queue: boolean;
   readonly #gateway: Gateway;
   readonly #services: Services;
 
-  constructor(gateway: Gateway, services: Services, { roomId, subject, role, encrypted, history }: RoomInfo) {
+  constructor(gateway: Gateway, services: Services, { roomId, subject, role, encrypted, history, queue = false }: RoomInfo) {
     this.roomId = roomId;
     this.subject = subject;
     this.role = role;
     this.encrypted = encrypted;
     this.retention = history;
+    this.queue = queue;
     this.#gateway = gateway;
     this.#services = services;
   }
@@ -95,22 +103,56 @@ export class Room {
     return new RequestedStream<PresenceEvent>(this.#gateway, 'presence', this.#params({ ...options }), 'endless').opened();
   }
 
-  /** Puts a job into the room's history, where it waits for a worker. */
+  /** Stores a job, which waits for a worker. */
   async submit(service: string, body?: Body, options?: SubmitOptions): Promise<Job> {
-    return this.#job(await this.#request('jobs.submit', { ...options, service, ...encodeBody(body) }));
+    const { delayMs, at, priority, group, timeLimitMs, backoffMs, headers } = options ?? {};
+    this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
+    return jobOf(this.#request, await this.#request('jobs.submit', jobParams({ ...options, service, body })));
   }
 
+  /** Stores any number of jobs in their order. At the first that is refused, a `BulkSubmitError` says which were accepted. */
+  submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<Job[]> {
+    return submitAll(this.#request, requests, options);
+  }
+
+  /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
   async job(id: string, options?: Abortable): Promise<Job> {
-    return this.#job(await this.#request('jobs.get', { ...options, id }));
+    return jobOf(this.#request, await this.#request('jobs.get', { ...options, id }));
   }
 
-  async jobs(options?: Abortable): Promise<Job[]> {
-    return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) => this.#job(job));
+  /** Lists jobs, oldest first. Done and cancelled jobs of a queue follow the others, the latest first, and take longer to find. */
+  async jobs(options?: JobListOptions): Promise<Job[]> {
+    this.#gateway.checkQueueOptions(options?.phases, options?.limit);
+    return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) => jobOf(this.#request, job));
   }
 
-  /** Takes the jobs of a service. */
-  work(service: string, handler: JobHandler, options?: OfferOptions): Promise<Service> {
-    return this.#services.offer('work', { ...options, room: this.roomId, service }, (stream) => handler(stream.asJob()));
+  /** Counts the jobs of a queue. */
+  stats(options?: Abortable): Promise<QueueStats> {
+    return this.#request('jobs.stats', { ...options });
+  }
+
+  /** Stores a schedule in a queue, in place of one with that name. Ticks that pass while no worker runs make one job together. */
+  async schedule(name: string, request: ScheduleRequest, options?: Abortable): Promise<JobSchedule> {
+    return await this.#request('schedules.set', { ...options, ...jobParams(request), name });
+  }
+
+  async schedules(options?: Abortable): Promise<JobSchedule[]> {
+    return (await this.#request<{ schedules: JobSchedule[] }>('schedules.list', { ...options })).schedules;
+  }
+
+  /** Removes a schedule, and gives false if there is none. The jobs that it has made go on. */
+  async unschedule(name: string, options?: Abortable): Promise<boolean> {
+    return (await this.#request<Change>('schedules.remove', { ...options, name })).changed;
+  }
+
+  /** Takes the jobs of a service. In a queue, a cancelled job holds its slot and its group until its handler has ended. */
+  async work(service: string, handler: QueueJobHandler, options?: WorkOptions): Promise<Service> {
+    const { rateLimit, ...offer } = options ?? {};
+    this.#gateway.checkQueueOptions(rateLimit);
+    // The gateway refuses a 0, and would take a limit without its fields for none.
+    const rate = rateLimit === undefined ? {} : { rateStarts: rateLimit.starts || 0, ratePeriodMs: rateLimit.periodMs };
+    const params = { ...offer, ...rate, confirmsEnd: true, room: this.roomId, service };
+    return await this.#services.offer('work', params, (stream) => handler(stream.asJob()));
   }
 
   /** Lists the members that the owners have signed, with the fingerprint to compare by voice. */
@@ -141,13 +183,7 @@ export class Room {
     await this.#request('rooms.delete', { ...options });
   }
 
-  #job(job: JobFields): Job {
-    return { ...job, result: (options) => this.#request('jobs.wait', { ...options, id: job.id }) };
-  }
-
-  #request<T>(method: string, params: Abortable & Fields): Promise<T> {
-    return this.#gateway.request(method, this.#params(params));
-  }
+  readonly #request: RoomRequest = (method, params) => this.#gateway.request(method, this.#params(params));
 
   #params(params: Abortable & Fields): Abortable & Fields {
     return { ...params, room: this.roomId };

@@ -10,7 +10,7 @@ const GRACE_MS = 5000;
 export interface Service extends AsyncDisposable {
   /** Resolves when the offer is withdrawn, and rejects if it ends otherwise, as when this identity is removed from the room. */
   readonly closed: Promise<void>;
-  /** Withdraws the offer, gives running handlers `graceMs` (5 s) to finish, and then cancels them. */
+  /** Withdraws the offer, gives running handlers `graceMs` (5 s) to finish, and then cancels them. A queue gets their jobs back. */
   close(options?: { graceMs?: number }): Promise<void>;
 }
 

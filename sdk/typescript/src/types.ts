@@ -23,6 +23,8 @@ export interface RoomInfo {
   readonly role: Role;
   readonly encrypted: boolean;
   readonly history?: { readonly maxAgeMs: number; readonly maxBytes: number };
+  /** Is true if the room is a queue. */
+  readonly queue?: boolean;
 }
 
 export interface Member {
@@ -114,14 +116,66 @@ export interface OfferOptions extends Abortable {
   allow?: readonly string[] | undefined;
 }
 
+export interface WorkOptions extends OfferOptions {
+  /** Limits the jobs that all workers of a queue together start within a period. Give each worker the same limit. */
+  rateLimit?: RateLimit | undefined;
+}
+
+export interface RateLimit {
+  starts: number;
+  periodMs: number;
+}
+
+/** `delayMs` and the options after it need a queue. */
 export interface SubmitOptions extends Abortable {
   /** Makes submitting repeatable: the same key gives the same job. */
   key?: string | undefined;
+  /** How long a worker may be silent before another takes the job; 60 s by default. */
   leaseMs?: number | undefined;
+  /** How often the job is tried; 5 by default. */
   attempts?: number | undefined;
+  delayMs?: number | undefined;
+  /** The time until which the job waits, in place of `delayMs`. */
+  at?: Date | undefined;
+  /** Higher ones start first; 0 by default. */
+  priority?: number | undefined;
+  /** The jobs of a group run one at a time, in the order in which they were stored. */
+  group?: string | undefined;
+  /** How long each run of the handler may take. */
+  timeLimitMs?: number | undefined;
+  /** The delay after the first failed attempt; 1 s by default. Later delays double up to one hour. */
+  backoffMs?: number | undefined;
+  /** Texts for the handler, such as `traceparent`. */
+  headers?: Readonly<Record<string, string>> | undefined;
 }
 
-/** A job as it was when it was looked up. */
+/** One job for `submitAll`. */
+export interface JobRequest extends Omit<SubmitOptions, 'signal'> {
+  service: string;
+  body?: Body | undefined;
+}
+
+/** The times of a schedule, and the job that each tick makes. */
+export interface ScheduleRequest extends Omit<JobRequest, 'key' | 'delayMs' | 'at'> {
+  /** Five fields as in a crontab, or six with the seconds first. */
+  cron: string;
+  /** A time zone such as `Europe/Berlin`; UTC by default. */
+  zone?: string | undefined;
+}
+
+/** The state of a job in a queue. A `delayed` job waits for its delay, a backoff or a sleep. */
+export type JobPhase = 'waiting' | 'delayed' | 'running' | 'done' | 'failed' | 'cancelled';
+
+export interface JobListOptions extends Abortable {
+  /** Needs a queue, which by default lists its open and its failed jobs. */
+  phases?: readonly JobPhase[] | undefined;
+  limit?: number | undefined;
+}
+
+/**
+ * A job as it was when it was looked up. Only a queue gives `phase` and the fields after it.
+ * Only the submitter and the owners of the queue may cancel, retry or forget a job.
+ */
 export interface Job {
   readonly id: string;
   readonly service: string;
@@ -136,8 +190,76 @@ export interface Job {
   readonly workerName?: string;
   /** The code with which the job has failed. */
   readonly error?: string;
+  /** Is true if the submission has found an earlier job with its key. */
+  readonly duplicate?: boolean;
+  readonly phase?: JobPhase;
+  readonly priority?: number;
+  readonly group?: string;
+  /** The name of the schedule that has made this job. */
+  readonly schedule?: string;
+  readonly dueAt?: Date;
+  readonly endedAt?: Date;
+  /** Is true if the job was cancelled, and its handler has not stopped yet. */
+  readonly cancelling?: boolean;
+  readonly progress?: string;
+  /** The names of the stored steps and sleeps. */
+  readonly steps?: readonly string[];
+  readonly errors?: readonly FailedAttempt[];
   /** Waits for the result, and rejects with a `CallError` if the job fails. Giving up leaves the job alone. */
   result(options?: Abortable & { timeoutMs?: number | undefined }): Promise<JobResult>;
+  /** Fetches what was submitted. Rejects as `expired` when the job has ended, and the queue no longer has it. */
+  content(options?: Abortable): Promise<JobContent>;
+  /** Cancels the job, and gives false if it has ended before. A running job ends when its handler has stopped. */
+  cancel(options?: Abortable): Promise<boolean>;
+  /** Gives a failed job all its attempts again, and gives false if it is not failed. It keeps its steps. */
+  retry(options?: Abortable): Promise<boolean>;
+  /** Drops a failed job and frees its key. Gives false if it is not failed. */
+  forget(options?: Abortable): Promise<boolean>;
+}
+
+export interface FailedAttempt {
+  readonly attempt: number;
+  readonly failedAt: Date;
+  readonly code: string;
+  readonly message: string;
+}
+
+/** What was submitted as a job, with the options that {@link Job} lacks. */
+export interface JobContent extends Content {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly leaseMs: number;
+  readonly timeLimitMs?: number;
+  readonly backoffMs?: number;
+}
+
+export interface JobSchedule {
+  readonly name: string;
+  readonly cron: string;
+  readonly zone: string;
+  readonly service: string;
+  /** The next tick. It lies in the past while no worker of the service runs. */
+  readonly nextAt: Date;
+  readonly submitter: string;
+  readonly submitterName?: string;
+}
+
+export interface QueueStats {
+  readonly services: readonly ServiceStats[];
+  /** The share of the space that is used. At 1 and above, the queue refuses new jobs as `queue-full`. */
+  readonly fullness: number;
+}
+
+export interface ServiceStats {
+  readonly service: string;
+  readonly waiting: number;
+  readonly delayed: number;
+  readonly running: number;
+  /** The number of failed jobs that the queue still has. */
+  readonly failed: number;
+  readonly doneTotal: number;
+  readonly failedTotal: number;
+  readonly cancelledTotal: number;
+  readonly oldestWaitingAt?: Date;
 }
 
 export interface JobResult extends Content {
@@ -178,6 +300,8 @@ export interface CreateRoomOptions extends Abortable {
   /** Is true by default. */
   encrypted?: boolean | undefined;
   history?: boolean | { maxAgeMs?: number; maxBytes?: number } | undefined;
+  /** Makes a queue, which keeps each job until it has ended. `history` then gives its size, and how long it keeps ended jobs. */
+  queue?: boolean | undefined;
   /** One's own name in the room. */
   name?: string | undefined;
 }
@@ -198,4 +322,5 @@ type RoomEvent =
   | { kind: 'loss'; cause: 'expired' | 'rolled-back' | 'too-slow'; frames: number; detail: string }
   | { kind: 'missing'; sender: string; frames: number }
   | { kind: 'refused'; reason: string; claimedSender?: string; detail: string }
+  | { kind: 'false-checkpoint'; author?: string }
   | { kind: 'handler-failed'; detail: string };

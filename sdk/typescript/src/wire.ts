@@ -7,7 +7,7 @@ export type Fields = Record<string, unknown>;
 
 export interface WireError {
   message: string;
-  data?: { code?: string; ran?: CallError['ran']; status?: number };
+  data?: { code?: string; ran?: CallError['ran']; status?: number; accepted?: Fields[] };
 }
 
 const utf8 = new TextEncoder();
@@ -65,9 +65,9 @@ function withBytes(fields: Fields, data: Uint8Array): Omit<Content, 'type'> {
   };
 }
 
-export function decodeError({ message, data: { code = 'internal', ran, status } = {} }: WireError): UnibusError {
+export function decodeError({ message, data: { code = 'internal', ran, status, accepted } = {} }: WireError): UnibusError {
   const error = ran ? new CallError(code, message, { ran }) : new UnibusError(code, message);
-  return status ? Object.assign(error, { status }) : error;
+  return Object.assign(error, status && { status }, accepted && { accepted });
 }
 
 export function isObject(value: unknown): value is Fields {

@@ -1,32 +1,41 @@
 """Encrypted rooms, calls and jobs of unibus for asyncio. Begin with `connect`."""
 
+from ._attempts import IncomingJob, JobHandler
 from ._bus import Bus, Connecting, connect
-from ._errors import CallError, GatewayError, UnibusError
-from ._room import Job, Room
-from ._services import CallHandler, IncomingCall, JobHandler, Service
+from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError
+from ._jobs import BulkSubmitError, Job
+from ._room import Room
+from ._services import CallHandler, IncomingCall, Service
 from ._streams import Call, ReplyStream, Stream
 from ._values import (
     Content,
     Event,
-    IncomingJob,
+    FailedAttempt,
     Instance,
     Invitation,
     InvitationString,
+    JobContent,
     JobInfo,
+    JobPhase,
+    JobRequest,
     JobResult,
+    JobSchedule,
     Member,
     Message,
     Page,
     Payload,
     PresenceEvent,
+    QueueStats,
     Receipt,
     Reply,
     Retention,
     RoomInfo,
     ServiceInfo,
+    ServiceStats,
 )
 
 __all__ = [
+    "BulkSubmitError",
     "Bus",
     "Call",
     "CallError",
@@ -34,6 +43,7 @@ __all__ = [
     "Connecting",
     "Content",
     "Event",
+    "FailedAttempt",
     "GatewayError",
     "IncomingCall",
     "IncomingJob",
@@ -41,22 +51,31 @@ __all__ = [
     "Invitation",
     "InvitationString",
     "Job",
+    "JobContent",
     "JobHandler",
     "JobInfo",
+    "JobPhase",
+    "JobRequest",
     "JobResult",
+    "JobSchedule",
+    "JobSleep",
     "Member",
     "Message",
     "Page",
     "Payload",
+    "PermanentError",
     "PresenceEvent",
+    "QueueStats",
     "Receipt",
     "Reply",
     "ReplyStream",
     "Retention",
+    "RetryAfterError",
     "Room",
     "RoomInfo",
     "Service",
     "ServiceInfo",
+    "ServiceStats",
     "Stream",
     "UnibusError",
     "connect",

@@ -97,13 +97,24 @@ class Bus:
         return self._room(await self._gateway.request("rooms.join", {"room": room}))
 
     async def create_room(
-        self, subject: str | None = None, *, history: bool | Retention = False, encrypted: bool = True, name: str | None = None
+        self,
+        subject: str | None = None,
+        *,
+        history: bool | Retention = False,
+        queue: bool = False,
+        encrypted: bool = True,
+        name: str | None = None,
     ) -> Room:
-        """Creates a room, in which this identity is an owner called `name`."""
+        """Creates a room, in which this identity is an owner called `name`.
+
+        A `queue` holds jobs, and keeps each until it has ended. `history` then gives its size, and how long it keeps ended jobs.
+        """
+        if queue:
+            self._gateway.require_queues()
         kept: Json | bool | None = True if history else None
         if isinstance(history, Retention):
             kept = {"max_age_ms": _wire.millis(history.max_age), "max_bytes": history.max_bytes}
-        params = {"subject": subject, "history": kept, "encrypted": encrypted, "name": name}
+        params = {"subject": subject, "history": kept, "queue": queue, "encrypted": encrypted, "name": name}
         return self._room(await self._gateway.request("rooms.create", params))
 
     async def rooms(self) -> list[RoomInfo]:
@@ -153,8 +164,10 @@ class Bus:
         await self._gateway.until_closed()
 
     async def aclose(self) -> None:
-        """Gives running handlers 5 s, lets what was published go out, and waits until the gateway has ended."""
+        """Gives running handlers 5 s, hands their jobs back, lets what was published go out, and waits until the gateway has ended."""
         try:
+            for service in list(self._services):
+                service._withdraw()  # before any wait, since the loop may be cancelling the handlers too
             closer = asyncio.current_task()
             await asyncio.gather(*(service._close(GRACE_SECONDS, closer) for service in list(self._services)))
         finally:

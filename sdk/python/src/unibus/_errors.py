@@ -16,6 +16,7 @@ class UnibusError(Exception):
         self.message = message
         self.status: int | None = None
         """The HTTP status, if a node has refused."""
+        self._accepted: list[dict[str, Any]] = []
 
     def __str__(self) -> str:
         return f"{self.message} [{self.code}]"
@@ -31,6 +32,23 @@ class CallError(UnibusError):
         self._received = False
 
 
+class PermanentError(CallError):
+    """A handler raises it to fail its job for good, whatever attempts are left. All members can read its code and its message."""
+
+
+class RetryAfterError(CallError):
+    """A handler raises it to end its attempt. If the job has another, that begins after `delay` seconds instead of the backoff."""
+
+    def __init__(self, code: str, message: str, delay: float) -> None:
+        super().__init__(code, message)
+        self.args = (code, message, delay)
+        self.delay: float = delay
+
+
+class JobSleep(BaseException):
+    """Ends a handler whose job sleeps. Like a cancellation, it passes ``except Exception``."""
+
+
 class GatewayError(UnibusError):
     """The gateway cannot be used: ``gateway-missing``, ``gateway-lost``, ``gateway-timeout``, ``gateway-version`` or ``closed``.
 
@@ -41,11 +59,11 @@ class GatewayError(UnibusError):
 def error_of(wire: dict[str, Any]) -> UnibusError:
     data = wire.get("data") or {}
     code, message = data.get("code", "internal"), wire["message"]
-    if ran := data.get("ran"):
-        failure = CallError(code, message)
-        failure.ran = ran
-        failure._received = True
-        return failure
     error = UnibusError(code, message)
+    if ran := data.get("ran"):
+        error = CallError(code, message)
+        error.ran = ran
+        error._received = True
     error.status = data.get("status")
+    error._accepted = data.get("accepted", [])
     return error

@@ -23,7 +23,7 @@ _HANDOVER_SECONDS = 10.0
 _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work"})
 _STREAMS = _LISTENERS | {"history", "call"}
-_PARTS = frozenset({"send", "finish"})
+_PARTS = frozenset({"send", "finish", "progress", "steps.find", "steps.store", "sleep"})
 
 
 class Exchange:
@@ -96,6 +96,7 @@ class Gateway:
         self._open_bytes = 0
         self._open_streams = 0
         self._limits = {"line_bytes": 1024, "requests": 4, "request_bytes": 4096, "streams": 0}  # enough for hello
+        self._has_queues = False
         self._failure: GatewayError | None = None
         self._ended = asyncio.Event()
 
@@ -106,7 +107,13 @@ class Gateway:
         if hello["protocol"] != _PROTOCOL:
             raise GatewayError("gateway-version", f"unibus {hello['version']} speaks another protocol: install the package of that release")
         self._limits = hello["limits"]
+        self._has_queues = hello.get("queues", False)
         return hello
+
+    def require_queues(self) -> None:
+        """Refuses a gateway that would ignore the options of queues."""
+        if not self._has_queues:
+            raise GatewayError("gateway-version", "this command `unibus` has no queues: install version 0.3 or newer")
 
     async def close(self) -> None:
         """Hands over the publishes that wait here, and ends the process, which still answers what it can."""

@@ -1,15 +1,34 @@
-"""A room and its queue of jobs."""
+"""A room, with its messages, calls, jobs and members."""
 
 from __future__ import annotations
 
 from collections.abc import Awaitable, Iterable, Mapping
+from datetime import datetime
 from typing import Literal
 
 from . import _wire
+from ._attempts import JobHandler, incoming_job, run_handler
 from ._gateway import Exchange, Gateway
-from ._services import CallHandler, IncomingCall, JobHandler, Service, answer
+from ._jobs import Job, submit_all
+from ._services import CallHandler, IncomingCall, Service, answer
 from ._streams import Call, ReplyStream, Stream
-from ._values import Instance, JobInfo, JobResult, Member, Message, Page, Payload, PresenceEvent, Receipt, Reply, Role, RoomInfo
+from ._values import (
+    Instance,
+    JobInfo,
+    JobPhase,
+    JobRequest,
+    JobSchedule,
+    Member,
+    Message,
+    Page,
+    Payload,
+    PresenceEvent,
+    QueueStats,
+    Receipt,
+    Reply,
+    Role,
+    RoomInfo,
+)
 from ._wire import Json
 
 
@@ -139,20 +158,109 @@ class Room:
         key: str | None = None,
         lease: float | None = None,
         attempts: int | None = None,
+        delay: float | None = None,
+        at: datetime | None = None,
+        priority: int | None = None,
+        group: str | None = None,
+        time_limit: float | None = None,
+        backoff: float | None = None,
+        headers: Mapping[str, str] | None = None,
     ) -> Job:
-        """Stores a job in the room's history. If there is one with this `key`, returns that."""
-        params = {"service": service, "key": key, "lease_ms": _wire.millis(lease), "attempts": attempts, **_wire.payload(content)}
-        return Job(self, (await self._request("jobs.submit", params))["id"])
+        """Stores a job. `delay` and the options after it need a queue.
+
+        Args:
+            service: The service whose workers take the job.
+            content: At most 896 KiB.
+            key: Names the job. If this identity has submitted this key to the service before, that job is returned.
+            lease: How long a worker may be silent before another takes the job; 60 s by default.
+            attempts: How often the job is tried; 5 by default.
+            delay: How long the job waits.
+            at: The time until which the job waits, with a time zone, in place of `delay`.
+            priority: Higher ones start first; 0 by default.
+            group: The jobs of a group run one at a time, in the order in which they were stored.
+            time_limit: How long each run of the handler may take.
+            backoff: The delay after the first failed attempt; 1 s by default. Later delays double up to one hour.
+            headers: Texts for the handler, such as ``traceparent``.
+        """
+        self._check_queue_options(delay, at, priority, group, time_limit, backoff, headers)
+        request = JobRequest(
+            service,
+            content,
+            key=key,
+            delay=delay,
+            at=at,
+            lease=lease,
+            attempts=attempts,
+            priority=priority,
+            group=group,
+            time_limit=time_limit,
+            backoff=backoff,
+            headers=headers,
+        )
+        return Job(self._request, await self._request("jobs.submit", _wire.job_request(request)))
+
+    async def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
+        """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
+        return await submit_all(self._request, requests)
 
     async def job(self, id: str) -> Job:
-        """Finds a job, or fails with ``job-not-found``."""
-        job = Job(self, id)
-        await job.info()
-        return job
+        """Finds a job, or fails with ``job-not-found``. In a queue, the first six or more characters of its id are enough."""
+        return Job(self._request, await self._request("jobs.get", {"id": id}))
 
-    async def jobs(self) -> list[JobInfo]:
-        """Lists the jobs in the room's history."""
-        return [_wire.job(each) for each in (await self._request("jobs.list", {}))["jobs"]]
+    async def jobs(self, *phases: JobPhase, limit: int | None = None) -> list[JobInfo]:
+        """Lists the jobs of a history, or those of a queue in these phases: by default the open and the failed ones.
+
+        The oldest come first. Done and cancelled jobs of a queue follow them, the latest first, and take longer to find.
+        """
+        self._check_queue_options(*phases, limit)
+        return [_wire.job(each) for each in (await self._request("jobs.list", {"phases": phases or None, "limit": limit}))["jobs"]]
+
+    async def stats(self) -> QueueStats:
+        """Counts the jobs of a queue."""
+        return _wire.stats(await self._request("jobs.stats", {}))
+
+    async def schedule(
+        self,
+        name: str,
+        service: str,
+        content: Payload | None = None,
+        *,
+        cron: str,
+        zone: str = "UTC",
+        lease: float | None = None,
+        attempts: int | None = None,
+        priority: int | None = None,
+        group: str | None = None,
+        time_limit: float | None = None,
+        backoff: float | None = None,
+        headers: Mapping[str, str] | None = None,
+    ) -> JobSchedule:
+        """Stores a schedule in a queue, in place of one with that name. Each tick makes one job, with the options of `submit`.
+
+        `cron` has five fields as in a crontab, or six with the seconds first. Ticks that pass while no worker runs make one job together.
+        """
+        request = JobRequest(
+            service,
+            content,
+            lease=lease,
+            attempts=attempts,
+            priority=priority,
+            group=group,
+            time_limit=time_limit,
+            backoff=backoff,
+            headers=headers,
+        )
+        return _wire.schedule(
+            await self._request("schedules.set", {"name": name, "cron": cron, "zone": zone, **_wire.job_request(request)})
+        )
+
+    async def schedules(self) -> list[JobSchedule]:
+        """Lists the schedules of a queue by name."""
+        return [_wire.schedule(each) for each in (await self._request("schedules.list", {}))["schedules"]]
+
+    async def unschedule(self, name: str) -> bool:
+        """Removes a schedule, and returns false if there is none. The jobs that it has made go on."""
+        return bool((await self._request("schedules.remove", {"name": name}))["changed"])
 
     def work(
         self,
@@ -162,10 +270,21 @@ class Room:
         description: str | None = None,
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
+        rate_limit: tuple[int, float] | None = None,
     ) -> Service:
-        """Takes jobs. An exception of the handler fails its job for good; a job whose handler is cancelled is tried again."""
-        offer = self._offer(service, description, concurrency, allow)
-        return Service(self._gateway, "work", offer, lambda _, item: handler(_wire.incoming_job(item)), self._services)
+        """Takes jobs. After an exception of the handler, a queue tries the job again, and a room with history fails it for good.
+
+        The handler's task is cancelled when its job is cancelled or lost, or its time limit has passed.
+        A `rate_limit` of ``(10, 60)`` lets all workers of a queue together start 10 jobs in 60 s. Give each worker the same limit.
+        """
+
+        def handle(exchange: Exchange, item: Json) -> Awaitable[Payload | None]:
+            return run_handler(handler, incoming_job(self._gateway, exchange, item))
+
+        self._check_queue_options(rate_limit)
+        starts, period = (None, None) if rate_limit is None else rate_limit
+        terms: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period), "confirms_end": True}
+        return Service(self._gateway, "work", self._offer(service, description, concurrency, allow) | terms, handle, self._services)
 
     async def members(self) -> list[Member]:
         """Lists the members; in an encrypted room, as its owners have signed them."""
@@ -205,24 +324,9 @@ class Room:
     def _offer(self, service: str, description: str | None, concurrency: int, allow: Iterable[str] | None) -> Json:
         return {"room": self.id, "service": service, "description": description, "concurrency": concurrency, "allow": _wire.strings(allow)}
 
-
-class Job:
-    """A submitted job. It outlives this program."""
-
-    def __init__(self, room: Room, id: str) -> None:
-        self.id = id
-        self._room = room
-
-    def __repr__(self) -> str:
-        return f"<Job {self.id}>"
-
-    async def info(self) -> JobInfo:
-        """Returns the job's present state."""
-        return _wire.job(await self._room._request("jobs.get", {"id": self.id}))
-
-    async def result(self, *, timeout: float | None = None) -> JobResult:
-        """Waits for the result, or raises the job's `CallError`. A time-out or a cancelled task ends only the wait."""
-        return _wire.job_result(await self._room._request("jobs.wait", {"id": self.id, "timeout_ms": _wire.timeout(timeout)}))
+    def _check_queue_options(self, *options: object) -> None:
+        if any(option is not None for option in options):
+            self._gateway.require_queues()
 
 
 def _start(start: str | None, after: str | int | None, ago: float | None, saved: str | None, max_age: float | None) -> Json:

@@ -11,10 +11,10 @@ from types import MappingProxyType, TracebackType
 from typing import Any
 
 from . import _wire
-from ._errors import CallError, GatewayError, UnibusError
+from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
 from ._gateway import Exchange, Gateway
 from ._streams import Reader
-from ._values import Content, IncomingJob, Instance, Payload
+from ._values import Content, Instance, Payload
 from ._wire import Json
 
 _log = logging.getLogger("unibus")
@@ -67,9 +67,6 @@ class IncomingCall:
 CallHandler = Callable[[IncomingCall], Awaitable[Payload | None] | AsyncIterable[Payload]]
 """An async function that returns the reply, or an async generator that yields its parts."""
 
-JobHandler = Callable[[IncomingJob], Awaitable[Payload | None]]
-"""An async function that returns the result."""
-
 
 async def answer(handler: CallHandler, call: IncomingCall) -> Payload | None:
     reply = handler(call)
@@ -84,6 +81,11 @@ async def answer(handler: CallHandler, call: IncomingCall) -> Payload | None:
         if isinstance(reply, AsyncGenerator):
             await reply.aclose()
     return None
+
+
+def _handler_error(error: CallError) -> Json:
+    fields = {"code": error.code, "message": error.message, "permanent": isinstance(error, PermanentError)}
+    return {**fields, "retry_after_ms": _wire.millis(max(error.delay, 0))} if isinstance(error, RetryAfterError) else fields
 
 
 class Service:
@@ -123,8 +125,11 @@ class Service:
             self._exchange.check()
 
     async def aclose(self, grace: float = GRACE_SECONDS) -> None:
-        """Withdraws the offer, gives running handlers `grace` seconds, and then cancels them."""
+        """Withdraws the offer, gives running handlers `grace` seconds, and then cancels them. A queue gets their jobs back."""
         await self._close(grace, asyncio.current_task())
+
+    def _withdraw(self) -> None:
+        self._gateway.cancel(self._exchange)
 
     async def _close(self, grace: float, closer: asyncio.Task[Any] | None) -> None:
         spared = {closer}  # a handler may close its own service
@@ -168,7 +173,7 @@ class Service:
             except CallError as error:
                 if error._received:  # the code of a call that the handler made, such as `busy`, would mislead its own caller
                     raise
-                outcome = {"error": {"code": error.code, "message": error.message}}
+                outcome = {"error": _handler_error(error)}
             await self._finish(incoming, outcome)
         except Exception as error:
             try:

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
 from typing import Any, Literal
 
 Role = Literal["owner", "member"]
+
+JobPhase = Literal["waiting", "delayed", "running", "done", "failed", "cancelled"]
+"""The state of a job in a queue. A ``delayed`` job waits for its delay, a backoff or a sleep."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +82,7 @@ class RoomInfo:
     role: Role
     encrypted: bool
     history: Retention | None
+    queue: bool = False
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -160,9 +164,38 @@ class Reply(Content):
     worker: Instance
 
 
+@dataclass(frozen=True, slots=True)
+class JobRequest:
+    """One job for `Room.submit_all`, with the arguments of `Room.submit`."""
+
+    service: str
+    content: Payload | None = None
+    _: KW_ONLY
+    key: str | None = None
+    lease: float | None = None
+    attempts: int | None = None
+    delay: float | None = None
+    at: datetime | None = None
+    priority: int | None = None
+    group: str | None = None
+    time_limit: float | None = None
+    backoff: float | None = None
+    headers: Mapping[str, str] | None = field(default=None, hash=False, repr=False)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FailedAttempt:
+    """The error of one attempt at a job."""
+
+    attempt: int
+    failed_at: datetime
+    code: str
+    message: str
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class JobInfo:
-    """The state of a job at one moment."""
+    """The state of a job at one moment. Only a queue gives `phase` and the fields after it."""
 
     id: str
     service: str
@@ -176,17 +209,29 @@ class JobInfo:
     worker: str | None
     worker_name: str | None
     error: str | None
+    phase: JobPhase | None = None
+    priority: int = 0
+    group: str | None = None
+    schedule: str | None = None
+    """The name of the schedule that has made this job."""
+    due_at: datetime | None = None
+    ended_at: datetime | None = None
+    cancelling: bool = False
+    """True if the job was cancelled, and its handler has not stopped yet."""
+    progress: str | None = None
+    steps: tuple[str, ...] = ()
+    """The names of the stored steps and sleeps."""
+    errors: tuple[FailedAttempt, ...] = ()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class IncomingJob(Content):
-    """A job as its handler gets it. A handler may run more than once: use `id` to make an effect happen once."""
+class JobContent(Content):
+    """What was submitted as a job, with the options that `JobInfo` lacks."""
 
-    id: str
-    service: str
-    attempt: int
-    submitter: str
-    submitter_name: str | None
+    headers: Mapping[str, str] = field(hash=False, repr=False)
+    lease: float
+    time_limit: float | None
+    backoff: float | None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -195,3 +240,39 @@ class JobResult(Content):
 
     worker: str
     attempt: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class JobSchedule:
+    """A schedule of a queue. `next_at` lies in the past while no worker of the service runs."""
+
+    name: str
+    cron: str
+    zone: str
+    service: str
+    next_at: datetime
+    submitter: str
+    submitter_name: str | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ServiceStats:
+    """The counts of one service's jobs. `failed` counts those that the queue still has."""
+
+    service: str
+    waiting: int
+    delayed: int
+    running: int
+    failed: int
+    done_total: int
+    failed_total: int
+    cancelled_total: int
+    oldest_waiting_at: datetime | None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class QueueStats:
+    """The counts of a queue. At a `fullness` of 1 and above, it refuses new jobs as ``queue-full``."""
+
+    services: tuple[ServiceStats, ...]
+    fullness: float

@@ -62,6 +62,20 @@ def time(text: str) -> datetime:
     return datetime.fromisoformat(f"{seconds}.{fraction[:6]:0<6}{zone.replace('Z', '+00:00')}")
 
 
+def _optional_time(text: str | None) -> datetime | None:
+    return None if text is None else time(text)
+
+
+def _seconds(milliseconds: int | None) -> float | None:
+    return None if milliseconds is None else milliseconds / 1000
+
+
+def _instant(moment: datetime) -> str:
+    if not isinstance(moment, datetime) or moment.utcoffset() is None:
+        raise ValueError(f"`at` must be a datetime with a time zone, not {moment!r}: for local time, call its astimezone()")
+    return moment.astimezone(timezone.utc).isoformat()
+
+
 def _data(wire: Json) -> bytes:
     text: str | None = wire.get("text")
     return base64.urlsafe_b64decode(wire.get("data", "") + "==") if text is None else text.encode()
@@ -93,7 +107,14 @@ def message(wire: Json) -> values.Message:
 def room(wire: Json) -> values.RoomInfo:
     kept = wire.get("history")
     history = values.Retention(max_age=kept["max_age_ms"] / 1000, max_bytes=kept["max_bytes"]) if kept else None
-    return values.RoomInfo(id=wire["room_id"], subject=wire["subject"], role=wire["role"], encrypted=wire["encrypted"], history=history)
+    return values.RoomInfo(
+        id=wire["room_id"],
+        subject=wire["subject"],
+        role=wire["role"],
+        encrypted=wire["encrypted"],
+        history=history,
+        queue=wire.get("queue", False),
+    )
 
 
 def member(wire: Json) -> values.Member:
@@ -154,20 +175,82 @@ def job(wire: Json) -> values.JobInfo:
         worker=wire.get("worker"),
         worker_name=wire.get("worker_name"),
         error=wire.get("error"),
+        phase=wire.get("phase"),
+        priority=wire.get("priority", 0),
+        group=wire.get("group"),
+        schedule=wire.get("schedule"),
+        due_at=_optional_time(wire.get("due_at")),
+        ended_at=_optional_time(wire.get("ended_at")),
+        cancelling=wire.get("cancelling", False),
+        progress=wire.get("progress"),
+        steps=tuple(wire.get("steps", ())),
+        errors=tuple(map(_failed_attempt, wire.get("errors", ()))),
     )
 
 
-def incoming_job(wire: Json) -> values.IncomingJob:
-    return values.IncomingJob(
+def _failed_attempt(wire: Json) -> values.FailedAttempt:
+    return values.FailedAttempt(attempt=wire["attempt"], failed_at=time(wire["failed_at"]), code=wire["code"], message=wire["message"])
+
+
+def job_request(request: values.JobRequest) -> Json:
+    if not isinstance(request, values.JobRequest):
+        raise TypeError(f"cannot submit a {type(request).__name__}: give unibus.JobRequest(service, content)")
+    options = {
+        "service": request.service,
+        "key": request.key,
+        "lease_ms": millis(request.lease),
+        "attempts": request.attempts,
+        "delay_ms": millis(request.delay),
+        "at": None if request.at is None else _instant(request.at),
+        "priority": request.priority,
+        "group": request.group,
+        "time_limit_ms": millis(request.time_limit),
+        "backoff_ms": millis(request.backoff),
+        "headers": dict(request.headers) if request.headers else None,
+    }
+    return {name: value for name, value in options.items() if value is not None} | payload(request.content)
+
+
+def job_content(wire: Json) -> values.JobContent:
+    return values.JobContent(
         _data(wire),
         wire["type"],
-        id=wire["id"],
-        service=wire["service"],
-        attempt=wire["attempt"],
-        submitter=wire["submitter"],
-        submitter_name=wire.get("submitter_name"),
+        headers=wire["headers"],
+        lease=wire["lease_ms"] / 1000,
+        time_limit=_seconds(wire.get("time_limit_ms")),
+        backoff=_seconds(wire.get("backoff_ms")),
     )
 
 
 def job_result(wire: Json) -> values.JobResult:
     return values.JobResult(_data(wire), wire["type"], worker=wire["worker"], attempt=wire["attempt"])
+
+
+def schedule(wire: Json) -> values.JobSchedule:
+    return values.JobSchedule(
+        name=wire["name"],
+        cron=wire["cron"],
+        zone=wire["zone"],
+        service=wire["service"],
+        next_at=time(wire["next_at"]),
+        submitter=wire["submitter"],
+        submitter_name=wire.get("submitter_name"),
+    )
+
+
+def _service_stats(wire: Json) -> values.ServiceStats:
+    return values.ServiceStats(
+        service=wire["service"],
+        waiting=wire["waiting"],
+        delayed=wire["delayed"],
+        running=wire["running"],
+        failed=wire["failed"],
+        done_total=wire["done_total"],
+        failed_total=wire["failed_total"],
+        cancelled_total=wire["cancelled_total"],
+        oldest_waiting_at=_optional_time(wire.get("oldest_waiting_at")),
+    )
+
+
+def stats(wire: Json) -> values.QueueStats:
+    return values.QueueStats(services=tuple(map(_service_stats, wire["services"])), fullness=wire["fullness"])

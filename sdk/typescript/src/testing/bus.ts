@@ -36,9 +36,23 @@ export class TestBus implements AsyncDisposable {
   }
 
   /** Creates an encrypted room with a history, and returns it as a new client of each user has it, in the order of the names. */
-  async room<Names extends string[]>(subject: string, owner: string, ...members: Names): Promise<[Room, ...{ [N in keyof Names]: Room }]> {
+  room<Names extends string[]>(subject: string, owner: string, ...members: Names): Promise<[Room, ...{ [N in keyof Names]: Room }]> {
+    return this.#create(subject, owner, members, false);
+  }
+
+  /** Creates a queue for jobs, like {@link room}. */
+  queue<Names extends string[]>(subject: string, owner: string, ...members: Names): Promise<[Room, ...{ [N in keyof Names]: Room }]> {
+    return this.#create(subject, owner, members, true);
+  }
+
+  async #create<Names extends string[]>(
+    subject: string,
+    owner: string,
+    members: Names,
+    queue: boolean,
+  ): Promise<[Room, ...{ [N in keyof Names]: Room }]> {
     const [host, ...guests] = await Promise.all([this.connect(owner), ...members.map((name) => this.connect(name))]);
-    const room = await host.createRoom(subject, { history: HISTORY, name: owner });
+    const room = await host.createRoom(subject, { history: HISTORY, queue, name: owner });
     for (const [index, guest] of guests.entries()) await room.invite(guest.endpoint, { name: members[index] });
     const joined = await Promise.all(guests.map((guest) => guest.room(room.roomId)));
     return [room, ...(joined as { [N in keyof Names]: Room })];

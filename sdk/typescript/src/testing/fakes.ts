@@ -1,12 +1,15 @@
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
-import { CallError } from '../errors.js';
-import { type CallHandler, type IncomingCall, type IncomingJob, isAsyncIterable, type JobHandler, readWhole } from '../incoming.js';
+import { CallError, JobSleep, UnibusError } from '../errors.js';
+import { type CallHandler, type IncomingCall, isAsyncIterable, type QueueJob, type QueueJobHandler, readWhole } from '../incoming.js';
+import { decodeStep, encodeStep, type StepStore, stepsOf } from '../steps.js';
 import type { Body, Content, Instance } from '../types.js';
 import { decode, encodeBody } from '../wire.js';
 
 const ENDPOINT = 'UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY';
 const BYTES = 'application/octet-stream';
+const MOST_BYTES = 896 << 10;
+const MOST_STEPS = 1000;
 
 /** A call of the service `test`, without a deadline, that runs one handler without a node. */
 export class FakeCall implements IncomingCall {
@@ -26,7 +29,7 @@ export class FakeCall implements IncomingCall {
   ) {
     const { headers = {}, name = 'alice', endpoint = ENDPOINT, signal = new AbortController().signal } = options;
     this.caller = { id: '0'.repeat(32), endpoint, name, mine: false, services: [] };
-    this.headers = Object.fromEntries(Object.entries(headers).map(([key, value]) => [key.toLowerCase(), value]));
+    this.headers = inLowerCase(headers);
     this.signal = signal;
     this.#unread = [parts].flat().map(contentOf);
   }
@@ -53,9 +56,41 @@ export class FakeCall implements IncomingCall {
   }
 }
 
-/** A job of the service `test` that runs one handler without a node. */
-export class FakeJob implements IncomingJob {
-  readonly #abort = new AbortController();
+/** Keeps in memory what a queue would store, within the same limits. */
+class FakeStore implements StepStore {
+  readonly steps = new Map<string, Content>();
+  readonly sleeps = new Map<string, number>();
+  readonly reports: string[] = [];
+
+  async progress(text: string): Promise<void> {
+    if (Buffer.byteLength(text) > 256) throw new UnibusError('invalid-params', 'A progress has at most 256 bytes');
+    this.reports.push(text);
+  }
+
+  async find(name: string): Promise<Content | undefined> {
+    if (name.length < 1 || name.length > 256) throw new UnibusError('invalid-params', 'The name of a step has 1 to 256 characters');
+    return this.steps.get(name);
+  }
+
+  async store(name: string, value: Body): Promise<Content> {
+    if (this.steps.size >= MOST_STEPS) throw new CallError('too-many-steps', `A job has at most ${MOST_STEPS} steps`);
+    const stored = this.steps.get(name) ?? limited(value);
+    this.steps.set(name, stored);
+    return stored;
+  }
+
+  async beginSleep(name: string, durationMs: number): Promise<boolean> {
+    if (await this.find(name)) return false;
+    await this.store(name, '');
+    this.sleeps.set(name, durationMs);
+    return true;
+  }
+}
+
+/** A job of the service `test` that runs a handler without a node. It keeps its steps from one `run` to the next. */
+export class FakeJob implements QueueJob {
+  readonly #store = new FakeStore();
+  #abort = new AbortController();
   readonly service: string = 'test';
   readonly id: string;
   readonly attempt: number;
@@ -64,24 +99,86 @@ export class FakeJob implements IncomingJob {
   readonly type: string;
   readonly text: string;
   readonly data: Uint8Array;
-  readonly signal: AbortSignal = this.#abort.signal;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The texts that the handler has given to `progress`. */
+  readonly reports: readonly string[] = this.#store.reports;
+  readonly progress: QueueJob['progress'] = (text) => stepsOf(this.#store, this.#abort).progress(text);
+  readonly step: QueueJob['step'] = (name, work) => stepsOf(this.#store, this.#abort).step(name, work);
+  readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#abort).sleep(name, durationMs);
   readonly giveUp: () => void = () => this.#abort.abort(new CallError('abandoned', 'The job was given up', { ran: 'unknown' }));
 
-  /** Takes the job's content. `id` is random by default, and `name` and `endpoint` are those of the submitter. */
-  constructor(body: Body, options: { id?: string; attempt?: number; name?: string; endpoint?: string } = {}) {
+  /**
+   * Takes the job's content. `id` is random by default, and `name` and `endpoint` are those of the submitter.
+   * `steps` are the values that earlier attempts have stored.
+   */
+  constructor(
+    body: Body,
+    options: {
+      id?: string;
+      attempt?: number;
+      name?: string;
+      endpoint?: string;
+      headers?: Record<string, string>;
+      steps?: Record<string, unknown>;
+    } = {},
+  ) {
     ({ type: this.type, text: this.text, data: this.data } = contentOf(body));
     this.id = options.id ?? randomBytes(16).toString('hex');
     this.attempt = options.attempt ?? 1;
     this.submitter = options.endpoint ?? ENDPOINT;
     this.submitterName = options.name ?? 'alice';
+    this.headers = inLowerCase(options.headers ?? {});
+    for (const [name, value] of Object.entries(options.steps ?? {})) this.#store.steps.set(name, limited(encodeStep(name, value)));
   }
 
-  /** Runs a handler, and returns its result. Rejects with what the handler throws, or as `abandoned` if it gives up. */
-  async run(handler: JobHandler): Promise<Content> {
-    const result = await handler(this);
-    this.signal.throwIfAborted();
-    return contentOf(result ?? '');
+  get signal(): AbortSignal {
+    return this.#abort.signal;
   }
+
+  /** The values of the stored steps, by name. */
+  get steps(): Record<string, unknown> {
+    const steps = [...this.#store.steps].filter(([name]) => !this.#store.sleeps.has(name));
+    return Object.fromEntries(steps.map(([name, value]) => [name, decodeStep(value)]));
+  }
+
+  /** The milliseconds of each sleep so far, by name. */
+  get sleeps(): Record<string, number> {
+    return Object.fromEntries(this.#store.sleeps);
+  }
+
+  /** Aborts the signal, as a queue does. `run` then rejects with this code once the handler has ended. */
+  cancel(code: 'cancelled' | 'time-limit' = 'cancelled'): void {
+    this.#abort.abort(new CallError(code, 'The attempt was cancelled', { ran: 'unknown' }));
+  }
+
+  /**
+   * Runs a handler, and returns its result. Rejects with what the handler throws, or as `abandoned` if it gives up.
+   * After a sleep, it runs the handler again at once.
+   */
+  async run(handler: QueueJobHandler): Promise<Content> {
+    const { signal } = this;
+    try {
+      signal.throwIfAborted();
+      const result = await handler(this);
+      signal.throwIfAborted();
+      return limited(result ?? '');
+    } catch (error) {
+      if (!signal.aborted) throw error;
+      this.#abort = new AbortController();
+      if (signal.reason instanceof JobSleep) return this.run(handler);
+      throw signal.reason;
+    }
+  }
+}
+
+function limited(body: Body): Content {
+  const content = contentOf(body);
+  if (content.data.length > MOST_BYTES) throw new CallError('too-large', `The value has more than ${MOST_BYTES} bytes`);
+  return content;
+}
+
+function inLowerCase(headers: Record<string, string>): Record<string, string> {
+  return Object.fromEntries(Object.entries(headers).map(([key, value]) => [key.toLowerCase(), value]));
 }
 
 function contentOf(body: Body): Content {

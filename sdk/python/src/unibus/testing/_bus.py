@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-import contextlib
 import os
 from collections.abc import AsyncIterator
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
 
 from .._bus import Bus, Connecting, connect
 from .._room import Room
@@ -45,14 +45,21 @@ class TestBus:
         profile = self.profile(name)
         return connect(profile, state=f"{profile}.state", executable=self._executable)
 
-    @contextlib.asynccontextmanager
-    async def room(self, subject: str, owner: str, *members: str) -> AsyncIterator[tuple[Room, ...]]:
+    def room(self, subject: str, owner: str, *members: str) -> AbstractAsyncContextManager[tuple[Room, ...]]:
         """Creates an encrypted room with a history. ``async with`` gives it as a new client of each user has it, and closes the clients."""
+        return self._create(subject, owner, members, queue=False)
+
+    def queue(self, subject: str, owner: str, *members: str) -> AbstractAsyncContextManager[tuple[Room, ...]]:
+        """Creates a queue for jobs, like `room`."""
+        return self._create(subject, owner, members, queue=True)
+
+    @asynccontextmanager
+    async def _create(self, subject: str, owner: str, members: tuple[str, ...], *, queue: bool) -> AsyncIterator[tuple[Room, ...]]:
         connecting = [self.connect(name) for name in (owner, *members)]
         starts = [asyncio.ensure_future(each) for each in connecting]
         try:
             host, *guests = await asyncio.gather(*starts)
-            room = await host.create_room(subject, history=_HISTORY, name=owner)
+            room = await host.create_room(subject, history=_HISTORY, queue=queue, name=owner)
             for name, guest in zip(members, guests, strict=True):
                 await room.invite(guest.endpoint, name=name)
             yield room, *await asyncio.gather(*(guest.room(room.id) for guest in guests))

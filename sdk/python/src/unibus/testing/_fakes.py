@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+import asyncio
 import uuid
 from collections import deque
 from collections.abc import Mapping
 from types import MappingProxyType
 
 from .. import _wire
-from .._services import CallHandler, IncomingCall, JobHandler, answer
-from .._values import Content, IncomingJob, Instance, Payload
+from .._attempts import IncomingJob, JobHandler, attach, decode_step, encode_step, run_handler
+from .._errors import CallError, UnibusError
+from .._services import CallHandler, IncomingCall, answer
+from .._values import Content, Instance, Payload
 
 _ENDPOINT = "UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY"
+_MOST_BYTES = 896 << 10
+_MOST_STEPS = 1000
 
 
 class FakeCall(IncomingCall):
@@ -43,11 +48,62 @@ class FakeCall(IncomingCall):
         return Content(b"".join(part.data for part in self.sent), self.sent[0].type) if self.sent else Content(b"")
 
 
+class _FakeAttempt:
+    """Keeps in memory what a queue would store, within the same limits."""
+
+    def __init__(self, steps: Mapping[str, object]) -> None:
+        self.asleep = False
+        self.code: str | None = None
+        self.task: asyncio.Task[Payload | None] | None = None
+        self.steps = {name: encode_step(name, value) for name, value in steps.items()}
+        self.sleeps: dict[str, float] = {}
+        self.reports: list[str] = []
+
+    def cancellation(self) -> str | None:
+        return self.code
+
+    async def progress(self, text: str) -> None:
+        if len(text.encode()) > 256:
+            raise UnibusError("invalid-params", "a progress has at most 256 bytes: store larger values as steps")
+        self.reports.append(text)
+
+    async def find_step(self, name: str) -> Content | None:
+        if not 1 <= len(name) <= 256:
+            raise UnibusError("invalid-params", "the name of a step has 1 to 256 characters")
+        return self.steps.get(name)
+
+    async def store_step(self, name: str, value: Content) -> Content:
+        if len(self.steps) >= _MOST_STEPS:
+            raise CallError("too-many-steps", f"a job has at most {_MOST_STEPS} steps")
+        return self.steps.setdefault(name, _limited(value))
+
+    async def begin_sleep(self, name: str, duration: float) -> bool:
+        _wire.millis(duration)  # refuses what is no duration
+        if await self.find_step(name):
+            return False
+        await self.store_step(name, Content(b""))
+        self.sleeps[name] = duration
+        return True
+
+
 class FakeJob(IncomingJob):
-    """A job of the service ``test``, with a random `id` by default. `name` and `endpoint` are those of the submitter."""
+    """A job of the service ``test``, with a random `id` by default. `name` and `endpoint` are those of the submitter.
+
+    `steps` are the values that earlier attempts have stored. A job keeps its steps from one `run` to the next.
+    """
+
+    _attempt: _FakeAttempt
 
     def __init__(
-        self, content: Payload, *, id: str | None = None, attempt: int = 1, name: str = "alice", endpoint: str | None = None
+        self,
+        content: Payload,
+        *,
+        id: str | None = None,
+        attempt: int = 1,
+        name: str = "alice",
+        endpoint: str | None = None,
+        headers: Mapping[str, str] | None = None,
+        steps: Mapping[str, object] | None = None,
     ) -> None:
         body = _content(content)
         super().__init__(
@@ -58,12 +114,52 @@ class FakeJob(IncomingJob):
             attempt=attempt,
             submitter=endpoint or _ENDPOINT,
             submitter_name=name,
+            headers={key.lower(): value for key, value in (headers or {}).items()},
         )
+        attach(self, _FakeAttempt(steps or {}))
+
+    @property
+    def steps(self) -> dict[str, object]:
+        """The values of the stored steps, by name."""
+        return {name: decode_step(value) for name, value in self._attempt.steps.items() if name not in self._attempt.sleeps}
+
+    @property
+    def sleeps(self) -> dict[str, float]:
+        """The seconds of each sleep so far, by name."""
+        return dict(self._attempt.sleeps)
+
+    @property
+    def reports(self) -> list[str]:
+        """The texts that the handler has given to `progress`."""
+        return list(self._attempt.reports)
+
+    def cancel(self, code: str = "cancelled") -> None:
+        """Cancels the handler's task, as a queue does with ``cancelled`` or ``time-limit``. `run` then raises that `CallError`."""
+        self._attempt.code = code
+        if self._attempt.task:
+            self._attempt.task.cancel()
 
     async def run(self, handler: JobHandler) -> Content:
-        """Runs a handler, and returns its result. Raises what the handler raises."""
-        result = await handler(self)
-        return _content("" if result is None else result)
+        """Runs a handler, and returns its result. Raises what the handler raises. After a sleep, it runs the handler again at once."""
+        attempt = self._attempt
+        while not attempt.code:
+            attempt.asleep = False
+            attempt.task = asyncio.create_task(run_handler(handler, self))
+            try:
+                result = await attempt.task
+                if not (attempt.asleep or attempt.code):
+                    return _limited(_content("" if result is None else result))
+            except asyncio.CancelledError:
+                if not attempt.code:
+                    raise
+        code, attempt.code = attempt.code, None
+        raise CallError(code, "the attempt was cancelled")
+
+
+def _limited(content: Content) -> Content:
+    if len(content.data) > _MOST_BYTES:
+        raise CallError("too-large", f"the value has {len(content.data)} bytes, more than {_MOST_BYTES}")
+    return content
 
 
 def _content(payload: Payload) -> Content:

@@ -1,0 +1,97 @@
+"""Submitted jobs, and the submission of many at once."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Awaitable, Callable, Iterable, Iterator
+
+from . import _wire
+from ._errors import UnibusError
+from ._values import JobContent, JobInfo, JobRequest, JobResult
+from ._wire import Json
+
+RoomRequest = Callable[[str, Json], Awaitable[Json]]
+
+_BATCH_JOBS = 1000
+_BATCH_BYTES = 2 << 20
+
+
+class Job:
+    """A submitted job. It outlives this program. Only its submitter and the owners of its queue may cancel, retry or forget it."""
+
+    def __init__(self, request: RoomRequest, wire: Json) -> None:
+        self.id = str(wire["id"])
+        self.duplicate: bool = wire.get("duplicate", False)
+        """True if the submission has found an earlier job with its key."""
+        self._room_request = request
+
+    def __repr__(self) -> str:
+        return f"<Job {self.id}>"
+
+    async def info(self) -> JobInfo:
+        """Returns the job's present state."""
+        return _wire.job(await self._request("jobs.get"))
+
+    async def result(self, *, timeout: float | None = None) -> JobResult:
+        """Waits for the result, or raises the job's `CallError`. A time-out or a cancelled task ends only the wait."""
+        return _wire.job_result(await self._request("jobs.wait", timeout_ms=_wire.timeout(timeout)))
+
+    async def content(self) -> JobContent:
+        """Fetches what was submitted. Fails as ``expired`` when the job has ended, and the queue no longer has it."""
+        return _wire.job_content(await self._request("jobs.content"))
+
+    async def cancel(self) -> bool:
+        """Cancels the job, and returns false if it has ended before. A running job ends when its handler has stopped."""
+        return bool((await self._request("jobs.cancel"))["changed"])
+
+    async def retry(self) -> bool:
+        """Gives a failed job all its attempts again, and returns false if it is not failed. It keeps its steps."""
+        return bool((await self._request("jobs.retry"))["changed"])
+
+    async def forget(self) -> bool:
+        """Drops a failed job and frees its key. Returns false if it is not failed."""
+        return bool((await self._request("jobs.forget"))["changed"])
+
+    async def _request(self, method: str, **params: object) -> Json:
+        return await self._room_request(method, {"id": self.id, **params})
+
+
+class BulkSubmitError(UnibusError):
+    """`Room.submit_all` has stopped at a job, whose failure gives the `code`.
+
+    After ``outcome-unknown`` or the loss of the gateway, further jobs may be stored too. Jobs with keys are safe to submit again.
+    """
+
+    def __init__(self, code: str, message: str) -> None:
+        super().__init__(code, message)
+        self.accepted: list[Job] = []
+        """The jobs that were stored, which are the first ones of the list."""
+
+
+async def submit_all(request: RoomRequest, requests: Iterable[JobRequest]) -> list[Job]:
+    encoded = [_wire.job_request(each) for each in requests]  # first, so that a TypeError leaves nothing stored
+    accepted: list[Job] = []
+    try:
+        for batch in _batches(encoded):
+            accepted += [Job(request, each) for each in (await request("jobs.submit_all", {"jobs": batch}))["jobs"]]
+    except (UnibusError, TypeError, ValueError) as error:
+        reason = error if isinstance(error, UnibusError) else UnibusError("invalid-params", str(error))
+        accepted += [Job(request, each) for each in reason._accepted]
+        failure = BulkSubmitError(reason.code, f"only the first {len(accepted)} of {len(encoded)} jobs were accepted: {reason.message}")
+        failure.accepted, failure.status = accepted, reason.status
+        raise failure from error
+    return accepted
+
+
+def _batches(jobs: list[Json]) -> Iterator[list[Json]]:
+    batch: list[Json] = []
+    total = 0
+    for job in jobs:
+        size = len(json.dumps(job))
+        if batch and (len(batch) == _BATCH_JOBS or total + size > _BATCH_BYTES):
+            yield batch
+            batch, total = [], 0
+        batch.append(job)
+        total += size
+    if batch:
+        yield batch
