@@ -8,10 +8,10 @@ import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.log.EndedJobs;
+import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.log.RecordCache;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -119,7 +119,7 @@ final class QueueResults implements LedgerObserver {
             return;
         }
         for (CompletableFuture<JobResult> result : waiters.take(job.id())) {
-            CompletableFuture<Optional<RecordCache.SignedRecord>> read =
+            CompletableFuture<Optional<FrameCache.SignedRecord>> read =
                     log.records().read(job.result().orElseThrow());
             var unused = result.whenComplete((value, failure) -> read.cancel(false));
             var unusedToo = read.whenCompleteAsync(
@@ -134,7 +134,7 @@ final class QueueResults implements LedgerObserver {
         }
     }
 
-    private static JobResult toResult(LedgerJob job, Optional<RecordCache.SignedRecord> found) {
+    private static JobResult toResult(LedgerJob job, Optional<FrameCache.SignedRecord> found) {
         if (found.isPresent()
                 && found.get().record() instanceof QueueRecord.Done done
                 && done.job().equals(job.id())) {

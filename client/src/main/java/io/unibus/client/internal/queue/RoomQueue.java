@@ -12,6 +12,7 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.log.CheckpointKeeper;
 import io.unibus.client.internal.queue.log.EndedJobs;
+import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueCheckpoints;
@@ -20,7 +21,6 @@ import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueReader;
 import io.unibus.client.internal.queue.log.QueueWriter;
-import io.unibus.client.internal.queue.log.RecordCache;
 import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -73,7 +73,7 @@ public final class RoomQueue implements JobEngine {
                 live,
                 reader,
                 writer,
-                new RecordCache(host, live, frames),
+                new FrameCache(host, live, frames),
                 new EndedJobs(host, live, frames, checkpoints),
                 frames.members());
         this.keeper = new CheckpointKeeper(host, live, reader, writer, checkpoints);

@@ -217,12 +217,13 @@ public final class CheckpointKeeper implements LedgerObserver {
                 .ifPresent(base -> cuts.headMap(base).clear());
     }
 
-    @GuardedBy("live")
     private boolean differs(StoredCheckpoint listed) {
-        OwnCut own = cuts.get(listed.position());
-        boolean isComputed = listed.position() >= cuts.firstKey() && listed.position() <= live.position();
-        return unreadable.contains(listed)
-                || (isComputed && (own == null || !own.manifestDigest().equals(listed.digest())));
+        synchronized (live) {
+            OwnCut own = cuts.get(listed.position());
+            boolean isComputed = listed.position() >= cuts.firstKey() && listed.position() <= live.position();
+            return unreadable.contains(listed)
+                    || (isComputed && (own == null || !own.manifestDigest().equals(listed.digest())));
+        }
     }
 
     /** Makes sure first that this ledger is not the wrong one: it may have begun at a false checkpoint, or before a restore. */

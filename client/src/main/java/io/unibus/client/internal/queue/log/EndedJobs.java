@@ -68,7 +68,11 @@ public final class EndedJobs implements LedgerObserver {
     @Override
     public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
         synchronized (live) {
-            effect.ended().stream().filter(EndedJobs::hasLeft).forEach(job -> recent.put(job.id(), job));
+            for (LedgerJob job : effect.ended()) {
+                if (hasLeft(job)) {
+                    recent.put(job.id(), job);
+                }
+            }
             for (Iterator<LedgerJob> oldest = recent.values().iterator();
                     recent.size() > MOST_REMEMBERED;
                     oldest.remove()) {

@@ -10,11 +10,11 @@ public record QueueLog(
         LiveLedger live,
         QueueReader reader,
         QueueWriter writer,
-        RecordCache records,
+        FrameCache records,
         EndedJobs ended,
         QueueMembers members) {
     /** Returns the options and the content of a job, if the record is the one that the ledger describes. */
-    public static Optional<QueueRecord.Submit> submissionOf(LedgerJob job, RecordCache.SignedRecord signed) {
+    public static Optional<QueueRecord.Submit> submissionOf(LedgerJob job, FrameCache.SignedRecord signed) {
         QueueRecord record = signed.record();
         if (!job.schedule().isEmpty()) {
             record = record instanceof QueueRecord.Schedule schedule

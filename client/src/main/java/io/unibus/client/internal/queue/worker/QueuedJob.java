@@ -8,9 +8,9 @@ import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.log.RecordCache;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueInput;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -50,7 +50,7 @@ final class QueuedJob implements IncomingJob {
 
     /** Fetches the content of an attempt, and then runs its handler on a thread of its own. */
     static void start(QueueLog log, QueueAttempt attempt, JobHandler handler) {
-        CompletableFuture<Optional<RecordCache.SignedRecord>> content =
+        CompletableFuture<Optional<FrameCache.SignedRecord>> content =
                 log.records().readTaken(attempt.job.source());
         var unused = attempt.decided().thenRun(() -> content.cancel(false));
         var unusedToo = content.whenCompleteAsync(
@@ -66,7 +66,7 @@ final class QueuedJob implements IncomingJob {
 
     /** Runs the handler only on what the submitter has signed, whatever a checkpoint has said about the job. */
     private static Optional<HandlerRun.Outcome> run(
-            QueueLog log, QueueAttempt attempt, Optional<RecordCache.SignedRecord> found, JobHandler handler) {
+            QueueLog log, QueueAttempt attempt, Optional<FrameCache.SignedRecord> found, JobHandler handler) {
         QueueRecord.Submit record = found.flatMap(signed -> QueueLog.submissionOf(attempt.job, signed))
                 .orElse(null);
         if (record == null || record.content().file().isPresent()) {
@@ -171,7 +171,7 @@ final class QueuedJob implements IncomingJob {
                 .findFirst()
                 .map(step -> {
                     QueueRecord found = await(log.records().read(step.value()))
-                            .map(RecordCache.SignedRecord::record)
+                            .map(FrameCache.SignedRecord::record)
                             .orElse(null);
                     if (found instanceof QueueRecord.Step stored
                             && stored.job().equals(job.id())

@@ -29,7 +29,7 @@ import java.util.stream.StreamSupport;
  * Finds the records with contents. It keeps the frames that were used last, and fetches others together with those that will
  * probably be needed next. Thread-safe; closed by its queue.
  */
-public final class RecordCache implements LedgerObserver {
+public final class FrameCache implements LedgerObserver {
     private static final int MOST_BYTES = 8 << 20;
     private static final int RECORD_OVERHEAD = 320;
 
@@ -64,7 +64,7 @@ public final class RecordCache implements LedgerObserver {
 
     private volatile boolean hasFailed;
 
-    public RecordCache(QueueHost host, LiveLedger live, QueueFrames frames) {
+    public FrameCache(QueueHost host, LiveLedger live, QueueFrames frames) {
         this.host = host;
         this.live = live;
         this.frames = frames;
@@ -183,12 +183,13 @@ public final class RecordCache implements LedgerObserver {
     @GuardedBy("live")
     private List<Long> positionsAfter(JobSource job) {
         LedgerService service = live.state().services().get(job.terms().service());
+        Set<Long> present = cached.keySet();
         return service == null
                 ? List.of()
                 : StreamSupport.stream(service.readyOf(job.submitter()).spliterator(), false)
                         .limit(LOOKAHEAD)
                         .map(next -> next.source().record().position())
-                        .filter(position -> !cached.containsKey(position))
+                        .filter(position -> !present.contains(position))
                         .toList();
     }
 
