@@ -16,7 +16,8 @@ info:
 
     **Levels.** Clients should ignore unknown fields of answers. For those that do not, a field marked `x-api-level: N` is sent only
     if the request has the header `Unibus-Api-Level` with N or more. This holds for every route, and for problems. Level 1, the
-    default, has the fields of unibus 0.1, and level 2 those of 0.2. A node answers a level above its own with the fields that it
+    default, has the fields of unibus 0.1, level 2 those of 0.2, and level 3 those of 0.3.
+    A node answers a level above its own with the fields that it
     has, and a value that is not a whole number from 1 on with 400 `http-400`.
 
     **Limits.** The head of a request has at most 16 KiB, 64 fields and 32 parameters (400 `http-400`) and arrives within 10 s,
@@ -1489,6 +1490,12 @@ components:
           type: boolean
           description: Whether messages are end-to-end encrypted; then every member has a sealed key of the current epoch.
         history: { $ref: "#/components/schemas/History" }
+        queue:
+          type: boolean
+          x-api-level: 3
+          description: >-
+            Whether the room is a queue, which keeps each job until it has ended. A queue must be encrypted, have a `history`, and be
+            created with a `link`. Answers have this field only for a queue.
     History:
       type: object
       description: How long, and how many, messages of the room the bus stores; none when absent. It cannot be changed later.

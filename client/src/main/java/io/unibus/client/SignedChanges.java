@@ -30,6 +30,7 @@ import io.unibus.protocol.chain.CreationNonce;
 import io.unibus.protocol.chain.LinkDraft;
 import io.unibus.protocol.chain.LinkOutcome;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.chain.PreviousRoomKey;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.EpochFrameKey;
 import java.security.SecureRandom;
@@ -200,10 +201,11 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
         removed.stream()
                 .filter(member -> !leaving.equals(Optional.of(member)))
                 .forEach(member -> unasked.add(room, member));
-        return beginEpoch(state, removed, change);
+        return beginEpoch(confirmed.chain(), removed, change);
     }
 
-    private Room beginEpoch(ChainState state, Set<Endpoint> removed, Change change) {
+    private Room beginEpoch(PinnedChain chain, Set<Endpoint> removed, Change change) {
+        ChainState state = chain.state();
         Set<Endpoint> remaining = new TreeSet<>(state.members().keySet());
         remaining.removeAll(removed);
         LinkDraft draft = LinkDraft.follow(state, self);
@@ -212,7 +214,12 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
         RoomSecret secret = RoomSecret.generate(random);
         Epoch epoch = state.epoch().next();
         Map<Endpoint, SealedKey> keys = sealed(secret, state.room(), epoch, remaining);
-        ChainState next = sign(draft.rekey(secret.bytes()).keys(keys));
+        if (state.policy().isQueue()) {
+            draft.rekeyQueue(secret.bytes(), secret(chain, state.epoch()).bytes());
+        } else {
+            draft.rekey(secret.bytes());
+        }
+        ChainState next = sign(draft.keys(keys));
         RekeyRequest request =
                 new RekeyRequest(epoch, keys, removed, Optional.of(next.link().encoded()));
         return change.send(next, () -> client.rekey(state.room(), request));
@@ -369,5 +376,25 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
             Arrays.fill(bytes, (byte) 0);
             secret.wipe();
         }
+    }
+
+    @Override
+    public List<EpochFrameKey> queueKeys(PinnedChain chain, List<RoomLink> epochLinks) {
+        int last = epochLinks.size() - 1;
+        RoomSecret latest = secret(chain, epochLinks.get(last).content().epoch());
+        Optional<byte[]> next = Optional.of(latest.bytes());
+        latest.wipe();
+        List<EpochFrameKey> keys = new ArrayList<>();
+        for (int i = last; next.isPresent(); i--) {
+            byte[] key = next.get();
+            RoomLink link = epochLinks.get(i);
+            keys.add(EpochFrameKey.derive(link, key));
+            next = i == 0
+                    ? Optional.empty()
+                    : PreviousRoomKey.open(
+                            link.content(), key, epochLinks.get(i - 1).content());
+            Arrays.fill(key, (byte) 0);
+        }
+        return keys;
     }
 }

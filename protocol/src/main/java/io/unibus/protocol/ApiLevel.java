@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
  * The set of fields in answers that a client understands, which it names in the header {@value Headers#API_LEVEL}. A
  * node leaves out the fields of higher levels, since clients of 0.1 refuse fields that they do not know.
  *
- * <p>To add a field to a response, write it inside {@code json.since(ApiLevel.V2, ...)}, with the level of the coming
+ * <p>To add a field to a response, write it inside {@code json.since(ApiLevel.V3, ...)}, with the level of the coming
  * release; the first new field after a release adds a constant. In {@code docs/openapi.yaml}, give it that
  * {@code x-api-level} and do not list it as {@code required}. Read it as optional, after
  * {@code JsonObject.parseAnswer}: older nodes do not send it. {@code AnswerFieldsIT} must meet it once;
@@ -18,7 +18,9 @@ public enum ApiLevel {
     /** The fields of 0.1, and the level of a request without the header. */
     V1(1),
     /** The fields of 0.2. */
-    V2(2);
+    V2(2),
+    /** The fields of 0.3. */
+    V3(3);
 
     private static final Pattern FORM = Pattern.compile("[1-9][0-9]{0,8}");
 
@@ -30,7 +32,7 @@ public enum ApiLevel {
 
     /** Returns the highest level of this version. */
     public static ApiLevel latest() {
-        return V2;
+        return V3;
     }
 
     /**

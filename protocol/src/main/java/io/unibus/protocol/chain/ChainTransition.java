@@ -30,12 +30,16 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
                 LinkRefusal.CREATOR_NOT_SOLE_OWNER,
                 "A new room begins with its creator as the only member.");
         requireKeys(content, true);
+        requirePreviousKey(content, false);
         requireDigest(content, members);
         return new ChainTransition(members, keysOf(members));
     }
 
     /** Applies the first link of a room that had members before it had links. */
     static ChainTransition adopt(LinkContent content) throws RuleBrokenException {
+        if (content.policy().isQueue()) {
+            return create(content); // a queue has links from its beginning
+        }
         requireFirst(content);
         if (ChainRoomId.hasForm(content.room())) {
             requireIdOfCreator(content);
@@ -78,6 +82,7 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
                 LinkRefusal.ROOM_FULL,
                 "A room has at most " + ChainState.MAX_MEMBERS + " members.");
         requireKeys(content, rekeys || adds);
+        requirePreviousKey(content, rekeys && content.policy().isQueue());
         requireDigest(content, members);
         return new ChainTransition(members, rekeys ? keysOf(members) : added(content));
     }
@@ -185,6 +190,18 @@ record ChainTransition(SortedMap<Endpoint, ChainMember> members, Set<Endpoint> k
                     : new RuleBrokenException(
                             LinkRefusal.KEYS_UNEXPECTED, "The link has sealed keys, but nobody needs one.");
         }
+    }
+
+    private static void requirePreviousKey(LinkContent content, boolean needed) throws RuleBrokenException {
+        boolean present = content.previousKey().isPresent();
+        require(
+                present || !needed,
+                LinkRefusal.PREVIOUS_KEY_MISSING,
+                "The link rekeys a queue, but does not hold the previous key.");
+        require(
+                needed || !present,
+                LinkRefusal.PREVIOUS_KEY_UNEXPECTED,
+                "The link holds a previous key, but does not rekey.");
     }
 
     private static void requireDigest(LinkContent content, SortedMap<Endpoint, ChainMember> members)

@@ -6,6 +6,7 @@ import io.unibus.protocol.Epoch;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.Subject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -26,6 +27,7 @@ import java.util.Optional;
  * @param time to the millisecond, from 1970 to the end of 9999, by the author's clock. Only for people: links are
  *     ordered by number, since the clocks of owners differ
  * @param nonce in the first link, and only there
+ * @param previousKey the key of the previous epoch, sealed under the new one; only in a link that rekeys a queue
  */
 public record LinkContent(
         RoomId room,
@@ -40,7 +42,8 @@ public record LinkContent(
         ChainDigest membersDigest,
         Endpoint author,
         Instant time,
-        Optional<CreationNonce> nonce) {
+        Optional<CreationNonce> nonce,
+        Optional<SealedKey> previousKey) {
 
     /** The maximum number of actions in a link, the same as that of members in a room. */
     public static final int MAX_ACTIONS = ChainState.MAX_MEMBERS;
@@ -74,6 +77,44 @@ public record LinkContent(
         require(PolicyCodec.isEncodable(policy), "its policy has a history but no encryption");
         requireTime(time);
         requireOrder(actions);
+        previousKey.ifPresent(key -> {
+            require(policy.isQueue(), "it has a previous key, but its room is not a queue");
+            require(
+                    key.bytes().length == PreviousRoomKey.BYTES,
+                    "its previous key does not have " + PreviousRoomKey.BYTES + " bytes");
+        });
+    }
+
+    /** Creates the content of a link without a previous key. */
+    public LinkContent(
+            RoomId room,
+            long number,
+            ChainDigest previous,
+            Epoch epoch,
+            ChainDigest keyCommitment,
+            ChainDigest keysDigest,
+            RoomPolicy policy,
+            Subject subject,
+            List<LinkAction> actions,
+            ChainDigest membersDigest,
+            Endpoint author,
+            Instant time,
+            Optional<CreationNonce> nonce) {
+        this(
+                room,
+                number,
+                previous,
+                epoch,
+                keyCommitment,
+                keysDigest,
+                policy,
+                subject,
+                actions,
+                membersDigest,
+                author,
+                time,
+                nonce,
+                Optional.empty());
     }
 
     /** Returns whether this is the first link of a chain. */
@@ -117,6 +158,7 @@ public record LinkContent(
      *   <li>the author's public key, 32 bytes
      *   <li>the time in milliseconds since 1970 (UTC), 8 bytes big endian
      *   <li>in the first link its 16 random bytes, in others an empty field
+     *   <li>only in a queue: the sealed previous key, 48 bytes, or an empty field
      * </ol>
      */
     byte[] signedText() {
@@ -130,11 +172,14 @@ public record LinkContent(
         PolicyCodec.write(policy, fields);
         fields.ascii(subject.value());
         LinkActionCodec.write(actions, fields);
-        return fields.field(membersDigest)
+        fields.field(membersDigest)
                 .field(author.publicKey())
                 .number64(time.toEpochMilli())
-                .field(nonce.map(CreationNonce::bytes).orElse(new byte[0]))
-                .toBytes();
+                .field(nonce.map(CreationNonce::bytes).orElse(new byte[0]));
+        if (policy.isQueue()) {
+            fields.field(previousKey.map(SealedKey::bytes).orElse(new byte[0]));
+        }
+        return fields.toBytes();
     }
 
     /** Reads the fields of {@link #signedText}, and leaves the reader after them. */
@@ -165,7 +210,8 @@ public record LinkContent(
                 membersDigest,
                 author,
                 time,
-                readNonce(fields));
+                readNonce(fields),
+                policy.isQueue() ? readPreviousKey(fields) : Optional.empty());
     }
 
     private static void readLabel(FieldReader fields) {
@@ -188,6 +234,11 @@ public record LinkContent(
             throw fields.malformed("it has " + nonce.length + " random bytes, neither 0 nor " + CreationNonce.BYTES);
         }
         return Optional.of(CreationNonce.of(nonce));
+    }
+
+    private static Optional<SealedKey> readPreviousKey(FieldReader fields) {
+        byte[] sealed = fields.field("previous key", 0, PreviousRoomKey.BYTES);
+        return sealed.length == 0 ? Optional.empty() : Optional.of(SealedKey.of(sealed));
     }
 
     private static void requireTime(Instant time) {

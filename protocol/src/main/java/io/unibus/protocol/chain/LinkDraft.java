@@ -33,6 +33,7 @@ public final class LinkDraft {
     private Epoch epoch;
     private ChainDigest keyCommitment;
     private Map<Endpoint, SealedKey> keys = Map.of();
+    private Optional<SealedKey> previousKey = Optional.empty();
 
     private LinkDraft(ChainState before, Endpoint author) {
         this.before = before;
@@ -128,6 +129,19 @@ public final class LinkDraft {
         return this;
     }
 
+    /**
+     * Begins the next epoch of a queue, like {@link #rekey}, and seals the key of the ending epoch under the new one.
+     *
+     * @throws IllegalArgumentException when the chain does not commit to {@code endingKey}
+     */
+    public LinkDraft rekeyQueue(byte[] roomKey, byte[] endingKey) {
+        if (before == null || !PreviousRoomKey.commitsTo(before.link().content(), endingKey)) {
+            throw new IllegalArgumentException("the chain does not commit to this key for the ending epoch");
+        }
+        previousKey = Optional.of(PreviousRoomKey.seal(before, endingKey, roomKey));
+        return rekey(roomKey);
+    }
+
     /** Sets the sealed keys that come with the link, which are those of {@link #epoch}. */
     public LinkDraft keys(Map<Endpoint, SealedKey> keys) {
         this.keys = Map.copyOf(keys);
@@ -182,7 +196,8 @@ public final class LinkDraft {
                 membersDigest(),
                 author,
                 time.truncatedTo(ChronoUnit.MILLIS),
-                nonce);
+                nonce,
+                previousKey);
     }
 
     private ChainTransition transition(LinkContent content) throws RuleBrokenException {

@@ -47,6 +47,10 @@ public enum LinkRefusal {
     KEYS_MISSING,
     /** No endpoint needs a sealed key because of the link, but it names some. */
     KEYS_UNEXPECTED,
+    /** The link begins a later epoch of a queue, but does not hold the key of the previous one. */
+    PREVIOUS_KEY_MISSING,
+    /** The link holds a previous key, but does not rekey. */
+    PREVIOUS_KEY_UNEXPECTED,
     /** The digest of the members is not that of the members after the link. */
     MEMBERS_DIGEST_WRONG,
     /** An added endpoint is not a valid Ed25519 public key: anybody could sign in its name. */

@@ -563,6 +563,8 @@ final class ChainRulesTest {
                         "number-does-not-follow",
                         "other-room",
                         "policy-changed",
+                        "previous-key-missing",
+                        "previous-key-unexpected",
                         "rekey-required",
                         "room-full",
                         "room-id-of-another",

@@ -55,6 +55,15 @@ final class ChainVectorsTest {
     private final TestChain kept = TestChain.create(
             ALICE, "history", new RoomPolicy(true).withHistory(new HistoryPolicy(Duration.ofDays(7), 1L << 26)));
 
+    private final TestChain queue = TestChain.create(
+                    ALICE, "queue", RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofDays(7), 1L << 26)))
+            .rekey(ALICE)
+            .invite(ALICE, BOB, MemberRole.MEMBER)
+            .rekey(ALICE, BOB);
+
+    private final List<String> queueChanges =
+            List.of("alice creates a queue", "alice rekeys", "alice invites bob", "alice removes bob and rekeys");
+
     private record Refused(int after, LinkRefusal reason, RoomLink link) {}
 
     @SuppressWarnings("ArrayRecordComponent")
@@ -85,6 +94,10 @@ final class ChainVectorsTest {
                 "links_with_history",
                 kept.links(),
                 (link, item) -> writeLink(kept, "alice creates a room with history", link, item));
+        json.array(
+                "links_of_queue",
+                queue.links(),
+                (link, item) -> writeLink(queue, queueChanges.get((int) link.number() - 1), link, item));
         json.array("refused", refused(), (refused, item) -> {
             item.field("after", refused.after);
             item.field("reason", refused.reason.toString());
@@ -119,6 +132,7 @@ final class ChainVectorsTest {
         json.field("author", content.author().nkey());
         json.field("time", content.time());
         content.nonce().ifPresent(nonce -> json.field("random", hex(nonce.bytes())));
+        content.previousKey().ifPresent(key -> json.field("previous_key", hex(key.bytes())));
         json.field("signed_text", hex(content.signedText()));
         json.field("link", link.encoded().base64url());
         json.field("hash", link.hash().hex());
@@ -133,6 +147,9 @@ final class ChainVectorsTest {
                     object.field("max_age", history.ageText());
                     object.field("max_bytes", history.maxBytes());
                 }));
+        if (policy.isQueue()) {
+            json.field("queue", true);
+        }
     }
 
     private static void writeAction(LinkAction action, JsonWriter json) {

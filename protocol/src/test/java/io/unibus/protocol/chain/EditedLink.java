@@ -5,6 +5,7 @@ import io.unibus.protocol.EndpointSigner;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.Subject;
 import java.time.Instant;
 import java.util.Comparator;
@@ -27,6 +28,7 @@ final class EditedLink {
     Endpoint author;
     Instant time;
     Optional<CreationNonce> nonce;
+    Optional<SealedKey> previousKey;
 
     EditedLink(RoomLink link) {
         LinkContent content = link.content();
@@ -43,6 +45,7 @@ final class EditedLink {
         author = content.author();
         time = content.time();
         nonce = content.nonce();
+        previousKey = content.previousKey();
     }
 
     /** Returns a link after a state, without any changes yet. */
@@ -54,6 +57,7 @@ final class EditedLink {
         link.actions = List.of();
         link.author = author.endpoint;
         link.nonce = Optional.empty();
+        link.previousKey = Optional.empty();
         return link;
     }
 
@@ -96,7 +100,8 @@ final class EditedLink {
                 membersDigest,
                 author,
                 time,
-                nonce);
+                nonce,
+                previousKey);
     }
 
     RoomLink signedBy(EndpointSigner signer) {

@@ -65,8 +65,13 @@ final class TestChain {
             remaining.remove(peer.endpoint);
         }
         Epoch next = state().epoch().next();
-        draft.rekey(TestPeer.roomKey(state().room(), next)).keys(TestPeer.sealedKeys(next, remaining));
-        return append(author, draft);
+        byte[] key = TestPeer.roomKey(state().room(), next);
+        if (state().policy().isQueue()) {
+            draft.rekeyQueue(key, TestPeer.roomKey(state().room(), state().epoch()));
+        } else {
+            draft.rekey(key);
+        }
+        return append(author, draft.keys(TestPeer.sealedKeys(next, remaining)));
     }
 
     /** Removes a member without a rekey; with oneself, leaves. */

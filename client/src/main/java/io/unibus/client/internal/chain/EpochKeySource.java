@@ -5,6 +5,7 @@ import io.unibus.client.RoomForgedException;
 import io.unibus.client.internal.state.PinnedChain;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.EpochFrameKey;
+import java.util.List;
 
 /** Provides the keys of rooms in the form that frames need, and keeps the raw ones to itself. Thread-safe. */
 public interface EpochKeySource {
@@ -16,4 +17,12 @@ public interface EpochKeySource {
      * @throws RoomForgedException when it is not the key that an owner committed to
      */
     EpochFrameKey frameKey(PinnedChain chain, RoomLink epochLink);
+
+    /**
+     * Fetches this identity's key of one epoch of a queue, and opens the keys of earlier epochs with it.
+     *
+     * @param epochLinks the links that began consecutive epochs, in order; the key of the last one is fetched
+     * @return the keys, the latest first. They end early at a link that holds a wrong previous key
+     */
+    List<EpochFrameKey> queueKeys(PinnedChain chain, List<RoomLink> epochLinks);
 }

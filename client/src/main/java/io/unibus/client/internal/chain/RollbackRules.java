@@ -39,19 +39,13 @@ public final class RollbackRules {
         for (int i = since.size() - 1; i >= 0; i--) {
             RoomLink link = since.get(i);
             if (link.number() <= chain.head().number()) { // another process may have stored later ones
-                if (beginsEpoch(link, chain)) {
+                if (chain.beginsEpoch(link)) {
                     readers.retainAll(members);
                 }
                 undo(link, members);
             }
         }
         return readers;
-    }
-
-    private static boolean beginsEpoch(RoomLink link, PinnedChain chain) {
-        return chain.epochStart(link.content().epoch())
-                .filter(start -> start.link().equals(link.place()))
-                .isPresent();
     }
 
     private static void undo(RoomLink link, Set<Endpoint> members) {

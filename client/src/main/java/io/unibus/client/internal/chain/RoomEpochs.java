@@ -32,7 +32,10 @@ import java.util.function.LongSupplier;
  * until the frames that arrived earlier have been handled. Thread-safe; nodes and disks are asked without its lock.
  */
 public final class RoomEpochs implements FrameKeySource, AutoCloseable {
-    /** The number of keys at which a room with history forgets those of the past, which its readers can fetch again. */
+    /**
+     * The number of keys at which a room with history forgets those of the past, which its readers can fetch again. A
+     * queue forgets none, since it reaches an old key only through all later ones.
+     */
     private static final int MOST_KEYS = 64;
 
     private final Endpoint self;
@@ -204,7 +207,8 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
      */
     public boolean fetchLink(long number, long arrivedAt) {
         if (number < chain.firstNumber()) {
-            prepend(chains.storedLinks(room(), Math.max(1, number)));
+            // The jobs of a queue are read in any order, and each step back would read the stored chain again.
+            prepend(chains.storedLinks(room(), sealingState().policy().isQueue() ? 1 : Math.max(1, number)));
         } else if (number <= sealingState().head().number()) {
             advanceTo(number);
         } else if (!isConfirmedSince(arrivedAt)) {
@@ -226,16 +230,53 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         }
     }
 
-    /** Fetches the key of an epoch if needed, and returns whether it is known. */
+    /**
+     * Fetches the key of an epoch if needed, and returns whether it is known. A member of a queue gets the key of every
+     * epoch of the chain or an exception, so that no reader skips a frame that others apply.
+     */
     public boolean fetchKey(Epoch epoch) {
         if (keys.containsKey(epoch)) {
             return true; // another reader has fetched it meanwhile
         }
         Optional<PinnedChain> verified =
                 chains.known(room()).filter(known -> known.epochStart(epoch).isPresent());
+        if (verified.isEmpty()) {
+            return false;
+        }
+        if (!verified.get().state().policy().isQueue()) {
+            return addOwnKey(verified.get(), epoch);
+        }
+        addQueueKeys(verified.get(), epoch);
+        if (!keys.containsKey(epoch) && !addOwnKey(verified.get(), epoch)) {
+            throw new RoomForgedException(
+                    room(),
+                    "its key of epoch " + epoch
+                            + " cannot be opened, because an owner has signed a wrong previous key.");
+        }
+        return true;
+    }
+
+    /** Adds the missing keys of a queue, also those before the wanted one, so that the chain is walked only once. */
+    private void addQueueKeys(PinnedChain verified, Epoch wanted) {
+        Epoch first = Epoch.FIRST;
+        while (!first.equals(wanted) && keys.containsKey(first)) {
+            first = first.next();
+        }
+        long from = verified.epochStart(first).orElseThrow().link().number();
+        List<RoomLink> epochLinks = chains.storedLinks(room(), from).stream()
+                .filter(verified::beginsEpoch)
+                .toList();
+        if (epochLinks.isEmpty()) {
+            throw unknownStart(first);
+        }
+        keep(keySource.queueKeys(verified, epochLinks));
+    }
+
+    /** Adds the key that was sealed for this identity, and returns whether there is one. */
+    private boolean addOwnKey(PinnedChain verified, Epoch epoch) {
         try {
-            verified.ifPresent(known -> addKey(known, epoch));
-            return verified.isPresent();
+            addKey(verified, epoch);
+            return true;
         } catch (ProblemException e) {
             if (e.hasCode("key-not-found")) {
                 return false;
@@ -248,19 +289,25 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         RoomLink epochLink = verified.epochStart(epoch)
                 .flatMap(start -> chains.storedLinks(room(), start.link().number()).stream()
                         .findFirst())
-                .orElseThrow(() -> new RoomForgedException(
-                        room(), "epoch " + epoch + " began with a link that is not known here."));
-        EpochFrameKey key = keySource.frameKey(verified, epochLink);
-        synchronized (this) {
-            if (keys.size() >= MOST_KEYS) {
-                var unused = forgetPastKeys(); // not wiped, since a reader may be using one
-            }
-            if (closed || keys.putIfAbsent(epoch, key) != null) {
+                .orElseThrow(() -> unknownStart(epoch));
+        keep(List.of(keySource.frameKey(verified, epochLink)));
+    }
+
+    private RoomForgedException unknownStart(Epoch epoch) {
+        return new RoomForgedException(room(), "epoch " + epoch + " began with a link that is not known here.");
+    }
+
+    private synchronized void keep(List<EpochFrameKey> opened) {
+        if (keys.size() >= MOST_KEYS && !latest.policy().isQueue()) {
+            var unused = forgetPastKeys(); // not wiped, since a reader may be using one
+        }
+        for (EpochFrameKey key : opened) {
+            if (closed || keys.putIfAbsent(key.epoch(), key) != null) {
                 key.close();
             }
-            if (closed) {
-                throw new ClientClosedException("room " + room() + " was closed");
-            }
+        }
+        if (closed) {
+            throw new ClientClosedException("room " + room() + " was closed");
         }
     }
 

@@ -77,6 +77,13 @@ public final class PinnedChain {
         return Optional.ofNullable(epochs.get(epoch));
     }
 
+    /** Returns whether a link is the one that began an epoch of this chain. */
+    public boolean beginsEpoch(RoomLink link) {
+        return epochStart(link.content().epoch())
+                .filter(start -> start.link().equals(link.place()))
+                .isPresent();
+    }
+
     /** Returns whether an epoch is older than the chain, which is possible only in an adopted room. */
     public boolean beganAfter(Epoch epoch) {
         return epoch.compareTo(epochs.firstKey()) < 0;
