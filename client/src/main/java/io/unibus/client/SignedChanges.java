@@ -12,7 +12,6 @@ import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.InviteRequest;
-import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RekeyRequest;
@@ -363,23 +362,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     }
 
     @Override
-    public EpochFrameKey frameKey(PinnedChain chain, RoomLink epochLink) {
-        Epoch epoch = epochLink.content().epoch();
-        RoomSecret secret = secret(chain, epoch);
-        byte[] bytes = secret.bytes();
-        try {
-            return EpochFrameKey.derive(epochLink, bytes);
-        } catch (MalformedException e) {
-            throw new RoomForgedException(
-                    chain.room(), "its key of epoch " + epoch + " is not the one that an owner committed to.");
-        } finally {
-            Arrays.fill(bytes, (byte) 0);
-            secret.wipe();
-        }
-    }
-
-    @Override
-    public List<EpochFrameKey> queueKeys(PinnedChain chain, List<RoomLink> epochLinks) {
+    public List<EpochFrameKey> frameKeys(PinnedChain chain, List<RoomLink> epochLinks) {
         int last = epochLinks.size() - 1;
         RoomSecret latest = secret(chain, epochLinks.get(last).content().epoch());
         Optional<byte[]> next = Optional.of(latest.bytes());

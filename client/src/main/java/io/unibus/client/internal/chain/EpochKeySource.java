@@ -10,19 +10,12 @@ import java.util.List;
 /** Provides the keys of rooms in the form that frames need, and keeps the raw ones to itself. Thread-safe. */
 public interface EpochKeySource {
     /**
-     * Fetches and opens this identity's key of an epoch.
+     * Fetches this identity's key of an epoch. In a queue, it also opens the keys of earlier epochs with it.
      *
-     * @param epochLink the link of the chain that began the epoch
+     * @param epochLinks the links that began consecutive epochs, in order; the key of the last one is fetched
+     * @return the keys, the latest first. They end early at a link that holds no previous key, or a wrong one
      * @throws ProblemException {@code key-not-found} when this identity has none
      * @throws RoomForgedException when it is not the key that an owner committed to
      */
-    EpochFrameKey frameKey(PinnedChain chain, RoomLink epochLink);
-
-    /**
-     * Fetches this identity's key of one epoch of a queue, and opens the keys of earlier epochs with it.
-     *
-     * @param epochLinks the links that began consecutive epochs, in order; the key of the last one is fetched
-     * @return the keys, the latest first. They end early at a link that holds a wrong previous key
-     */
-    List<EpochFrameKey> queueKeys(PinnedChain chain, List<RoomLink> epochLinks);
+    List<EpochFrameKey> frameKeys(PinnedChain chain, List<RoomLink> epochLinks);
 }

@@ -269,7 +269,7 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
         if (epochLinks.isEmpty()) {
             throw unknownStart(first);
         }
-        keep(keySource.queueKeys(verified, epochLinks));
+        keep(keySource.frameKeys(verified, epochLinks));
     }
 
     /** Adds the key that was sealed for this identity, and returns whether there is one. */
@@ -290,7 +290,7 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
                 .flatMap(start -> chains.storedLinks(room(), start.link().number()).stream()
                         .findFirst())
                 .orElseThrow(() -> unknownStart(epoch));
-        keep(List.of(keySource.frameKey(verified, epochLink)));
+        keep(keySource.frameKeys(verified, List.of(epochLink)));
     }
 
     private RoomForgedException unknownStart(Epoch epoch) {
