@@ -13,6 +13,7 @@ import io.unibus.store.Store;
 import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.jetstream.JetStreamStoreOptions;
 import io.unibus.store.kv.ConnectionSource;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import javax.inject.Named;
@@ -43,7 +44,8 @@ final class StoreModule {
             Store store,
             @Named(BusModule.HISTORY) ConnectionSource account,
             Optional<ClusterKeeper> cluster,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            InstantSource clock) {
         return RoomHistories.over(
                 account,
                 () -> historySubjects(cluster),
@@ -52,7 +54,8 @@ final class StoreModule {
                 () -> config.cluster().isEmpty() || cluster.orElseThrow().isLeading(),
                 Math.min(config.historyMaxBytes(), diskShare(config)),
                 config.opTimeout(),
-                nanoTime);
+                nanoTime,
+                clock);
     }
 
     private static HistorySubjects historySubjects(Optional<ClusterKeeper> cluster) {

@@ -304,6 +304,55 @@ public sealed interface Rejection {
         }
     }
 
+    record RoomNotQueue(RoomId room) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.ROOM_NOT_QUEUE;
+        }
+
+        @Override
+        public String detail() {
+            return "Room " + room + " is not a queue; a room becomes one only when it is created.";
+        }
+    }
+
+    record CheckpointNotFound(long position) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.CHECKPOINT_NOT_FOUND;
+        }
+
+        @Override
+        public String detail() {
+            return "The queue has no such checkpoint or part at position " + position + "; list its checkpoints again.";
+        }
+    }
+
+    record CheckpointStale(long position) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.CHECKPOINT_STALE;
+        }
+
+        @Override
+        public String detail() {
+            return "The log does not have the frame that the checkpoint names at position " + position
+                    + "; read the queue again from its newest checkpoint.";
+        }
+    }
+
+    record UploadDropped() implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.UPLOAD_DROPPED;
+        }
+
+        @Override
+        public String detail() {
+            return "The earlier parts of this upload are missing, or were dropped; begin a new upload.";
+        }
+    }
+
     record RekeyRequired(RoomId room) implements Rejection {
         @Override
         public RejectionCode type() {

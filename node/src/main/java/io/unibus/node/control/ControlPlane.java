@@ -5,6 +5,7 @@ import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.UserLimits;
 import io.unibus.node.history.HistoryPage;
+import io.unibus.node.history.QueueAccess;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.CreateRoomRequest;
@@ -181,6 +182,14 @@ public final class ControlPlane {
                 .flatMap(state -> state.room().policy().history().isPresent()
                         ? Outcome.done(histories.read(state.room(), caller.endpoint(), after, limit))
                         : Outcome.refused(new Rejection.RoomWithoutHistory(id)));
+    }
+
+    /** Returns the storage of a queue for one request of a member. */
+    public Outcome<QueueAccess> queue(AdmittedCaller caller, RoomId id) {
+        return findAsMember(caller, id)
+                .flatMap(state -> state.room().policy().isQueue()
+                        ? Outcome.done(histories.queue(state.room()))
+                        : Outcome.refused(new Rejection.RoomNotQueue(id)));
     }
 
     /**

@@ -78,7 +78,7 @@ final class DirectGets {
         }
     }
 
-    private static Optional<HistoryRecord> record(Message message) {
+    static Optional<HistoryRecord> record(Message message) {
         @Nullable Headers headers = message.getHeaders();
         if (headers == null) {
             return Optional.empty();

@@ -1,6 +1,7 @@
 package io.unibus.node.history;
 
-import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.Store;
@@ -44,7 +45,7 @@ final class HistoryBudget {
      * @param limit the longest wait for other creations
      * @throws StoreUnavailableException when they take longer
      */
-    <T> Outcome<T> createWithin(HistoryPolicy wanted, Duration limit, Supplier<Outcome<T>> creation) {
+    <T> Outcome<T> createWithin(RoomPolicy wanted, Duration limit, Supplier<Outcome<T>> creation) {
         awaitTurn(limit);
         try {
             return findRejection(wanted).map(Outcome::<T>refused).orElseGet(creation);
@@ -68,9 +69,9 @@ final class HistoryBudget {
     }
 
     /** Returns why a room with this history is refused; empty if it fits into the budget. */
-    private Optional<Rejection> findRejection(HistoryPolicy wanted) {
+    private Optional<Rejection> findRejection(RoomPolicy wanted) {
         long used = store.roomsWithHistory().stream()
-                .flatMap(room -> room.policy().history().stream())
+                .map(Room::policy)
                 .mapToLong(this::size)
                 .sum();
         return used + size(wanted) <= mostBytes
@@ -78,8 +79,11 @@ final class HistoryBudget {
                 : Optional.of(new Rejection.HistoryFull(used, size(wanted), mostBytes));
     }
 
-    /** Returns the size that a history counts as. */
-    long size(HistoryPolicy policy) {
-        return replicas.getAsInt() == 1 ? policy.maxBytes() : Math.max(policy.maxBytes(), LEAST_IN_CLUSTER);
+    /** Returns the size that a room counts as; zero without a history. A queue counts with all that both its streams can hold. */
+    long size(RoomPolicy policy) {
+        return policy.history()
+                .map(limits -> policy.isQueue() ? QueueSpace.of(limits).totalBytes() : limits.maxBytes())
+                .map(bytes -> replicas.getAsInt() == 1 ? bytes : Math.max(bytes, LEAST_IN_CLUSTER))
+                .orElse(0L);
     }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -75,7 +76,7 @@ final class HistoryKeeper implements AutoCloseable {
     /** Creates the stream of a new room. If that fails within the limit, it is retried in the background. */
     void created(Room room, HistoryPolicy policy, Duration limit) {
         try {
-            create(room.roomId(), policy, 1, limit);
+            create(room, policy, 1, limit);
         } catch (HistoryUnavailableException e) {
             log.info("the stream of room {} could not be created yet, trying again: {}", room.roomId(), e.getMessage());
             worker.execute(this::reconcile);
@@ -131,11 +132,10 @@ final class HistoryKeeper implements AutoCloseable {
     }
 
     private void deleteStreamsOfDeletedRooms(Set<String> present, List<Room> rooms) {
-        Set<String> used = rooms.stream()
-                .map(room -> BusSubjects.historyStream(room.roomId()))
-                .collect(Collectors.toSet());
+        Set<String> used =
+                rooms.stream().flatMap(room -> StreamNames.of(room).stream()).collect(Collectors.toSet());
         for (String stream : present) {
-            Optional<RoomId> room = used.contains(stream) ? Optional.empty() : BusSubjects.roomOfHistory(stream);
+            Optional<RoomId> room = used.contains(stream) ? Optional.empty() : StreamNames.roomOf(stream);
             if (room.filter(store::isDeleted).isPresent()) {
                 streams.delete(stream, CREATION_LIMIT);
                 log.info("deleted the history of the deleted room {}", room.get());
@@ -146,17 +146,26 @@ final class HistoryKeeper implements AutoCloseable {
     private List<String> createMissing(Set<String> present, List<Room> rooms) {
         List<String> failures = new ArrayList<>();
         for (Room room : rooms) {
-            if (!present.contains(BusSubjects.historyStream(room.roomId()))) {
-                createMissing(room).ifPresent(failures::add);
+            if (!present.containsAll(StreamNames.of(room))) {
+                createMissing(room, present).ifPresent(failures::add);
             }
         }
         return failures;
     }
 
     /** Creates the missing stream of a room. Returns the error, so that the other rooms are not affected by it. */
-    private Optional<String> createMissing(Room room) {
+    private Optional<String> createMissing(Room room, Set<String> present) {
         try {
-            create(room.roomId(), room.policy().history().orElseThrow(), firstSequenceAfterLoss(), CREATION_LIMIT);
+            if (present.contains(StreamNames.ofQueue(room.roomId()))
+                    && streams.queue(room.roomId(), () -> CREATION_LIMIT)
+                                    .catalog()
+                                    .newest()
+                            > 0) {
+                // An empty log would give new frames the positions that the checkpoints mean.
+                return Optional.of("queue " + room.roomId()
+                        + " has checkpoints but no log: import a snapshot, or delete the room");
+            }
+            create(room, room.policy().history().orElseThrow(), firstSequenceAfterLoss(), CREATION_LIMIT);
             log.info("created the missing history of room {}", room.roomId());
             return Optional.empty();
         } catch (HistoryUnavailableException e) {
@@ -172,15 +181,25 @@ final class HistoryKeeper implements AutoCloseable {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     }
 
+    private void create(Room room, HistoryPolicy policy, long first, Duration limit) {
+        RoomId id = room.roomId();
+        if (room.policy().isQueue()) {
+            create(id, count -> streams.createQueue(id, count, limit));
+            create(id, count -> streams.createLog(id, policy, count, limit));
+        } else {
+            create(id, count -> streams.create(id, policy, first, count, limit));
+        }
+    }
+
     /**
-     * Creates the stream of a room. When too few servers are available, it gets fewer replicas than the buckets have,
+     * Creates a stream of a room. When too few servers are available, it gets fewer replicas than the buckets have,
      * but at least a majority of that number: an acknowledged message then survives the loss of any single server, as a
      * write to the store does.
      */
-    private void create(RoomId room, HistoryPolicy policy, long first, Duration limit) {
+    private void create(RoomId room, IntFunction<HistoryStreams.Creation> withReplicas) {
         int wanted = replicas.getAsInt();
         for (int count = wanted; count > wanted / 2; count--) {
-            if (streams.create(room, policy, first, count, limit) == HistoryStreams.Creation.EXISTS) {
+            if (withReplicas.apply(count) == HistoryStreams.Creation.EXISTS) {
                 return;
             }
         }

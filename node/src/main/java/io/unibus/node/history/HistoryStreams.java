@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** The JetStream streams that hold the histories of rooms. Thread-safe. */
 interface HistoryStreams {
@@ -25,6 +26,19 @@ interface HistoryStreams {
      * @throws HistoryUnavailableException when the outcome is not known within the limit
      */
     Creation create(RoomId room, HistoryPolicy policy, long first, int replicas, Duration limit);
+
+    /** Creates the log of a queue as {@link #create} does. It has the name of a history, and begins at 1. */
+    Creation createLog(RoomId room, HistoryPolicy policy, int replicas, Duration limit);
+
+    /** Creates the second stream of a queue as {@link #create} does. */
+    Creation createQueue(RoomId room, int replicas, Duration limit);
+
+    /**
+     * Returns the second stream of a queue, without a request.
+     *
+     * @param limit returns the time limit for its next operation
+     */
+    QueueStream queue(RoomId room, Supplier<Duration> limit);
 
     /**
      * Changes the number of replicas of a stream, and nothing else.

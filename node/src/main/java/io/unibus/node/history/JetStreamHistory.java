@@ -1,9 +1,7 @@
 package io.unibus.node.history;
 
-import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
-import io.nats.client.JetStreamOptions;
 import io.nats.client.Message;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.RetentionPolicy;
@@ -16,8 +14,9 @@ import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
-import io.unibus.store.errors.StoreException;
+import io.unibus.protocol.internal.queue.QueueSizes;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.snapshot.SnapshotMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,41 +31,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the streams of histories over a connection to the account {@code HISTORY}. The only class of this package
- * that reads JetStream's error codes.
+ * Manages the streams of histories over a connection to the account {@code HISTORY}.
  */
 final class JetStreamHistory implements HistoryStreams {
     private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
-    /**
-     * Limits one attempt. A request that is sent while there is no leader is dropped without an answer, so a longer
-     * wait is useless.
-     */
-    private static final Duration ATTEMPT = Duration.ofMillis(500);
-
-    private static final long PAUSE_MILLIS = 20;
-
     private static final int NO_SUITABLE_PEERS = 10005;
     private static final int MESSAGE_NOT_FOUND = 10037;
     private static final int STREAM_NAME_IN_USE = 10058;
     private static final int STREAM_NOT_FOUND = 10059;
 
-    private final ConnectionSource connections;
+    private final StreamRequests requests;
     private final Supplier<HistorySubjects> subjects;
-    private final LongSupplier nanoTime;
     private final DirectGets gets;
     private volatile boolean hasSeenOneWay;
 
     /** @param subjects returns the subjects for a new stream while none has {@link HistorySubjects#ONE_WAY} */
     JetStreamHistory(ConnectionSource connections, Supplier<HistorySubjects> subjects, LongSupplier nanoTime) {
-        this.connections = connections;
+        this.requests = new StreamRequests(connections, nanoTime);
         this.subjects = subjects;
-        this.nanoTime = nanoTime;
         this.gets = new DirectGets(connections, nanoTime);
     }
 
     /** Returns the subjects for a new stream. */
     HistorySubjects newSubjects(Duration limit) {
-        return retry(limit, this::askNewSubjects);
+        return requests.retry(limit, this::askNewSubjects);
     }
 
     private HistorySubjects askNewSubjects(JetStreamManagement management) throws IOException, JetStreamApiException {
@@ -77,7 +65,7 @@ final class JetStreamHistory implements HistoryStreams {
 
     @Override
     public boolean hasOneWay(Duration limit) {
-        return retry(limit, this::askForOneWay);
+        return requests.retry(limit, this::askForOneWay);
     }
 
     private boolean askForOneWay(JetStreamManagement management) throws IOException, JetStreamApiException {
@@ -110,20 +98,42 @@ final class JetStreamHistory implements HistoryStreams {
                 .build();
     }
 
-    private interface Request<T> {
-        T send(JetStreamManagement management) throws IOException, JetStreamApiException;
-    }
-
-    private interface Attempt<T> {
-        /** @param limit of the attempt */
-        T make(Connection connection, Duration limit) throws IOException, JetStreamApiException, InterruptedException;
+    /** Returns the configuration of a queue's log, which drops nothing by itself. No header of a member can purge it. */
+    static StreamConfiguration logConfiguration(
+            HistorySubjects subjects, RoomId room, HistoryPolicy policy, long first, int replicas) {
+        return StreamConfiguration.builder(configuration(subjects, room, policy, first, replicas))
+                .discardPolicy(DiscardPolicy.New)
+                .maxAge(Duration.ZERO)
+                .maxBytes(QueueSizes.of(policy).logBytes())
+                .maximumMessageSize(SnapshotMessage.MAX_BYTES) // a larger one would leave a gap in a restored log
+                .denyPurge(false)
+                .build();
     }
 
     @Override
     public Creation create(RoomId room, HistoryPolicy policy, long first, int replicas, Duration limit) {
-        return retry(limit, management -> {
+        return add(limit, management -> configuration(askNewSubjects(management), room, policy, first, replicas));
+    }
+
+    @Override
+    public Creation createLog(RoomId room, HistoryPolicy policy, int replicas, Duration limit) {
+        return add(limit, management -> logConfiguration(askNewSubjects(management), room, policy, 1, replicas));
+    }
+
+    @Override
+    public Creation createQueue(RoomId room, int replicas, Duration limit) {
+        return add(limit, management -> JetStreamQueue.configuration(room, replicas));
+    }
+
+    @Override
+    public QueueStream queue(RoomId room, Supplier<Duration> limit) {
+        return new JetStreamQueue(requests, room, limit);
+    }
+
+    private Creation add(Duration limit, StreamRequests.Request<StreamConfiguration> stream) {
+        return requests.retry(limit, management -> {
             try {
-                management.addStream(configuration(askNewSubjects(management), room, policy, first, replicas));
+                management.addStream(stream.send(management));
                 return Creation.EXISTS;
             } catch (JetStreamApiException e) {
                 return switch (e.getApiErrorCode()) {
@@ -138,7 +148,7 @@ final class JetStreamHistory implements HistoryStreams {
 
     @Override
     public void replicate(String stream, int replicas, Duration limit) {
-        retry(limit, management -> {
+        requests.retry(limit, management -> {
             StreamConfiguration present = management.getStreamInfo(stream).getConfiguration();
             return management.updateStream(
                     StreamConfiguration.builder(present).replicas(replicas).build());
@@ -147,7 +157,7 @@ final class JetStreamHistory implements HistoryStreams {
 
     @Override
     public void makeOneWay(RoomId room, Duration limit) {
-        retry(limit, management -> {
+        requests.retry(limit, management -> {
             StreamConfiguration present =
                     management.getStreamInfo(BusSubjects.historyStream(room)).getConfiguration();
             return management.updateStream(HistorySubjects.ONE_WAY
@@ -159,12 +169,12 @@ final class JetStreamHistory implements HistoryStreams {
     @Override
     public Set<String> directNames(Duration limit) {
         String subject = HistorySubjects.DIRECT.of(BusSubjects.ALL_WRITTEN);
-        return retry(limit, management -> new HashSet<>(management.getStreamNames(subject)));
+        return requests.retry(limit, management -> new HashSet<>(management.getStreamNames(subject)));
     }
 
     @Override
     public void delete(String stream, Duration limit) {
-        retry(limit, management -> {
+        requests.retry(limit, management -> {
             try {
                 return management.deleteStream(stream);
             } catch (JetStreamApiException e) {
@@ -178,12 +188,12 @@ final class JetStreamHistory implements HistoryStreams {
 
     @Override
     public Set<String> names(Duration limit) {
-        return retry(limit, management -> new HashSet<>(management.getStreamNames()));
+        return requests.retry(limit, management -> new HashSet<>(management.getStreamNames()));
     }
 
     @Override
     public Map<String, Integer> replicas(Duration limit) {
-        return retry(limit, management -> {
+        return requests.retry(limit, management -> {
             Map<String, Integer> replicas = new HashMap<>();
             for (StreamInfo stream : management.getStreams()) {
                 replicas.put(
@@ -196,7 +206,7 @@ final class JetStreamHistory implements HistoryStreams {
 
     @Override
     public HistoryRange range(RoomId room, Duration limit) {
-        return retry(limit, management -> {
+        return requests.retry(limit, management -> {
             try {
                 StreamState state = management
                         .getStreamInfo(BusSubjects.historyStream(room))
@@ -219,7 +229,7 @@ final class JetStreamHistory implements HistoryStreams {
             json.field("seq", from);
             json.field("next_by_subj", BusSubjects.written(room));
         });
-        return retry(limit, (connection, attempt) -> {
+        return requests.retry(limit, (connection, attempt) -> {
             @Nullable
             Message answer =
                     connection.request("$JS.API.STREAM.MSG.GET." + BusSubjects.historyStream(room), request, attempt);
@@ -242,44 +252,5 @@ final class JetStreamHistory implements HistoryStreams {
     @Override
     public List<HistoryRecord> batch(RoomId room, long from, int count, long bytes, Duration limit) {
         return gets.batch(BusSubjects.historyStream(room), from, count, bytes, limit);
-    }
-
-    private <T> T retry(Duration limit, Request<T> request) {
-        return retry(limit, (connection, attempt) -> request.send(management(connection, attempt)));
-    }
-
-    /** Sends a request, with short attempts, until it is answered or the limit is over. */
-    private <T> T retry(Duration limit, Attempt<T> request) {
-        long deadline = nanoTime.getAsLong() + limit.toNanos();
-        String problem = "no time was left";
-        for (long left = limit.toNanos(); left > 0; left = deadline - nanoTime.getAsLong()) {
-            try {
-                Duration attempt = Duration.ofNanos(Math.min(left, ATTEMPT.toNanos()));
-                return request.make(connections.connection(), attempt);
-            } catch (JetStreamApiException e) {
-                throw new HistoryUnavailableException(e.getErrorDescription() + " (" + e.getApiErrorCode() + ")");
-            } catch (IOException | StoreException | IllegalStateException e) {
-                problem = String.valueOf(e.getMessage());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new HistoryUnavailableException("interrupted");
-            }
-            pause();
-        }
-        throw new HistoryUnavailableException(problem);
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new HistoryUnavailableException("interrupted");
-        }
-    }
-
-    private static JetStreamManagement management(Connection connection, Duration limit) throws IOException {
-        return connection.jetStreamManagement(
-                JetStreamOptions.builder().requestTimeout(limit).build());
     }
 }

@@ -7,6 +7,7 @@ import io.unibus.store.Outcome;
 import io.unibus.store.Store;
 import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -30,6 +31,7 @@ public final class RoomHistories implements AutoCloseable {
     private final HistoryBudget budget;
     private final HistoryKeeper keeper;
     private final HistoryReader reader;
+    private final RoomQueues queues;
     private final Duration opTimeout;
 
     RoomHistories(
@@ -40,11 +42,13 @@ public final class RoomHistories implements AutoCloseable {
             BooleanSupplier leads,
             long mostBytes,
             Duration opTimeout,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            InstantSource clock) {
         this.store = store;
         this.budget = new HistoryBudget(store, replicas, mostBytes);
         this.keeper = new HistoryKeeper(store, streams, subjects, replicas, leads);
         this.reader = new HistoryReader(streams, nanoTime, opTimeout.dividedBy(READING_DIVISOR));
+        this.queues = new RoomQueues(store, streams, leads, opTimeout, nanoTime, clock);
         this.opTimeout = opTimeout;
     }
 
@@ -65,14 +69,16 @@ public final class RoomHistories implements AutoCloseable {
             BooleanSupplier leads,
             long mostBytes,
             Duration opTimeout,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            InstantSource clock) {
         HistoryStreams streams = new JetStreamHistory(connections, subjects, nanoTime);
-        return new RoomHistories(store, streams, subjects, replicas, leads, mostBytes, opTimeout, nanoTime);
+        return new RoomHistories(store, streams, subjects, replicas, leads, mostBytes, opTimeout, nanoTime, clock);
     }
 
     /** Begins to create missing streams, and to raise the number of replicas of existing ones. */
     public void start() {
         keeper.start();
+        queues.start();
     }
 
     /**
@@ -82,13 +88,13 @@ public final class RoomHistories implements AutoCloseable {
      */
     public <T> Outcome<T> createWithinBudget(RoomPolicy policy, Supplier<Outcome<T>> creation) {
         return policy.history()
-                .map(history -> budget.createWithin(history, opTimeout, creation))
+                .map(history -> budget.createWithin(policy, opTimeout, creation))
                 .orElseGet(creation);
     }
 
     /** Returns how much of the budget a room with this policy takes; zero without a history. */
     public long budgetedBytes(RoomPolicy policy) {
-        return policy.history().map(budget::size).orElse(0L);
+        return budget.size(policy);
     }
 
     /**
@@ -111,10 +117,16 @@ public final class RoomHistories implements AutoCloseable {
      * @throws HistoryUnavailableException when it cannot be read in time
      */
     public HistoryPage read(Room room, Endpoint member, long after, int count) {
-        RecordVisibility visibility = room.policy().encrypted()
-                ? new EpochVisibility(store, room.roomId(), member)
-                : record -> RecordVisibility.Verdict.SHOWN;
+        RecordVisibility visibility =
+                room.policy().encrypted() && !room.policy().isQueue()
+                        ? new EpochVisibility(store, room.roomId(), member)
+                        : record -> RecordVisibility.Verdict.SHOWN;
         return reader.read(room.roomId(), after, count, withoutOversized(visibility));
+    }
+
+    /** Returns the storage of a queue for one request of a member. */
+    public QueueAccess queue(Room room) {
+        return queues.open(room);
     }
 
     /** Withholds a trace report that fits into no page, which would stop each reader. Streams of 0.2.0 can store one. */
@@ -126,5 +138,6 @@ public final class RoomHistories implements AutoCloseable {
     @Override
     public void close() {
         keeper.close();
+        queues.close();
     }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /** Streams in memory, for tests with lagging replicas and missing servers. Thread-safe. */
 final class FakeHistoryStreams implements HistoryStreams {
@@ -154,5 +155,20 @@ final class FakeHistoryStreams implements HistoryStreams {
         if (silent) {
             throw new HistoryUnavailableException("no server answers");
         }
+    }
+
+    @Override
+    public Creation createLog(RoomId room, HistoryPolicy policy, int replicas, Duration limit) {
+        throw new UnsupportedOperationException("queues are tested with a server");
+    }
+
+    @Override
+    public Creation createQueue(RoomId room, int replicas, Duration limit) {
+        throw new UnsupportedOperationException("queues are tested with a server");
+    }
+
+    @Override
+    public QueueStream queue(RoomId room, Supplier<Duration> limit) {
+        throw new UnsupportedOperationException("queues are tested with a server");
     }
 }

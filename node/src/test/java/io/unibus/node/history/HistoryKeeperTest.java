@@ -185,7 +185,8 @@ final class HistoryKeeperTest {
     }
 
     private Outcome<Room> create(HistoryBudget budget, String id, HistoryPolicy history) {
-        return budget.createWithin(history, LIMIT, () -> Outcome.done(room(id, history)));
+        return budget.createWithin(
+                RoomPolicy.DEFAULT.withHistory(history), LIMIT, () -> Outcome.done(room(id, history)));
     }
 
     @Test
@@ -203,10 +204,12 @@ final class HistoryKeeperTest {
     @Test
     void creationWaitsForTheOneThatMayUseUpTheBudget() {
         HistoryBudget budget = new HistoryBudget(store, () -> 1, 1L << 20);
-        Supplier<Outcome<Room>> second =
-                () -> budget.createWithin(MEBIBYTE, Duration.ofMillis(1), () -> Outcome.done(room("b", MEBIBYTE)));
+        Supplier<Outcome<Room>> second = () -> budget.createWithin(
+                RoomPolicy.DEFAULT.withHistory(MEBIBYTE),
+                Duration.ofMillis(1),
+                () -> Outcome.done(room("b", MEBIBYTE)));
 
-        Outcome<Room> first = budget.createWithin(MEBIBYTE, LIMIT, () -> {
+        Outcome<Room> first = budget.createWithin(RoomPolicy.DEFAULT.withHistory(MEBIBYTE), LIMIT, () -> {
             assertThatThrownBy(CompletableFuture.supplyAsync(second)::join)
                     .hasCauseInstanceOf(StoreUnavailableException.class);
             return Outcome.done(room("a", MEBIBYTE));

@@ -2,6 +2,7 @@ package io.unibus.node.history;
 
 import io.unibus.store.Store;
 import java.time.Duration;
+import java.time.InstantSource;
 
 /** Creates histories in memory, for tests of classes that use them. */
 public final class TestHistories {
@@ -20,6 +21,7 @@ public final class TestHistories {
                 () -> true,
                 1L << 40,
                 Duration.ofSeconds(2),
-                System::nanoTime);
+                System::nanoTime,
+                InstantSource.system());
     }
 }

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 @SuppressWarnings("ArrayRecordComponent") // compared by isSameAs
 public record SnapshotMessage(long position, Instant storedAt, Optional<String> id, byte[] data) {
     /** The most bytes of headers and data that nats-server restores: its {@code max_payload}. */
-    private static final int MAX_BYTES = 1 << 20;
+    public static final int MAX_BYTES = 1 << 20;
 
     private static final String VERSION_LINE = "NATS/1.0";
     private static final Pattern ID = Pattern.compile("[!-~]{1,1024}");

@@ -5,8 +5,8 @@ import io.unibus.node.control.AdmittedCaller;
 /**
  * A route of the HTTP interface.
  *
- * @param template a path with {@code {room}}, {@code {endpoint}}, {@code {invitation}}, {@code {node}} and
- *     {@code {file}}
+ * @param template a path with {@code {room}}, {@code {endpoint}}, {@code {invitation}}, {@code {node}},
+ *     {@code {file}} or {@code {checkpoint}}
  * @param access who may call the route; the control plane decides what a user may see
  */
 public record Route(String method, String template, Access access, Execution execution, Handler handler) {

@@ -10,17 +10,22 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RemoveMemberRequest;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.SignedRequest;
+import io.unibus.protocol.internal.queue.CheckpointUpload;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.protocol.invitation.InvitationId;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A request with its path parameters, query and complete body. Values are validated when they are read. */
 public final class RouteRequest {
     private static final List<String> PROXY_FIELDS = List.of("Forwarded", "X-Forwarded-For", "Via");
+    private static final Pattern POSITION = Pattern.compile("[0-9]{1,18}");
 
     private final HttpServerExchange exchange;
     private final Map<String, String> pathParameters;
@@ -75,6 +80,37 @@ public final class RouteRequest {
     /** Returns the parameter {@code offset}, the number of entries to skip; 0 if it is missing. */
     public int offset() {
         return (int) number("offset", 0, 0, Integer.MAX_VALUE, "offset is a number of entries to skip, 0 or more");
+    }
+
+    public StoredCheckpoint checkpoint() {
+        return StoredCheckpoint.parse(pathParameter("checkpoint"));
+    }
+
+    /** Returns the parameters {@code upload} and {@code size}. */
+    public CheckpointUpload upload() {
+        return new CheckpointUpload(query("upload").orElse(""), (int)
+                number("size", 0, 1, Integer.MAX_VALUE, "size is the number of bytes in all parts"));
+    }
+
+    /** Returns the parameter {@code part}, the index of a part of a checkpoint; 0 if it is missing. */
+    public int part() {
+        return (int) number("part", 0, 0, Integer.MAX_VALUE, "part is the index of a part, 0 or more");
+    }
+
+    /** Returns the parameter {@code positions}, which has at least one. */
+    public List<Long> positions(int most) {
+        List<Long> positions = new ArrayList<>();
+        long previous = 0;
+        for (String text : query("positions").orElse("").split(",", most)) {
+            long position = POSITION.matcher(text).matches() ? Long.parseLong(text) : 0;
+            if (position <= previous) {
+                throw new MalformedException(
+                        "positions", "positions is a list of 1 to " + most + " ascending positions, like 3,4,9");
+            }
+            positions.add(position);
+            previous = position;
+        }
+        return positions;
     }
 
     private long number(String name, long otherwise, long least, long most, String form) {

@@ -68,6 +68,7 @@ public final class ApiRoutes {
     private final InvitationControl invitations;
     private final InvitationRedeemer redeemer;
     private final HistoryRoute histories;
+    private final QueueRoutes queues;
     private final ListAnswers lists = new ListAnswers();
     private final CallerAuthenticator callers;
     private final RecentRoutes recent;
@@ -92,6 +93,7 @@ public final class ApiRoutes {
         this.invitations = invitations;
         this.redeemer = redeemer;
         this.histories = new HistoryRoute(control);
+        this.queues = new QueueRoutes(control);
         this.callers = callers;
         this.operations = operations;
     }
@@ -144,6 +146,10 @@ public final class ApiRoutes {
                         (caller, request) -> answerWith(
                                 200, control.links(caller, request.room(), request.from()), RoomLinks::writeFields)),
                 user("GET", "/rooms/{room}/history", histories::answer),
+                user("GET", "/rooms/{room}/checkpoints", queues::list),
+                user("POST", "/rooms/{room}/checkpoints", queues::upload),
+                user("GET", "/rooms/{room}/checkpoints/{checkpoint}", queues::read),
+                user("GET", "/rooms/{room}/frames", queues::frames),
                 user(
                         "GET",
                         "/rooms/{room}/keys/{endpoint}",
@@ -350,7 +356,7 @@ public final class ApiRoutes {
                         .withHeader("Location", path.apply(value)));
     }
 
-    private static <T> HttpAnswer answer(Outcome<T> outcome, Function<T, HttpAnswer> success) {
+    static <T> HttpAnswer answer(Outcome<T> outcome, Function<T, HttpAnswer> success) {
         if (outcome instanceof Outcome.Refused<T> refused) {
             return ProblemMapper.of(refused.rejection()).answer();
         }

@@ -1,5 +1,6 @@
 package io.unibus.node.http.routes;
 
+import io.unibus.node.history.FramePage;
 import io.unibus.node.history.HistoryPage;
 import io.unibus.node.history.HistoryRecord;
 import io.unibus.node.http.exchange.HttpAnswer;
@@ -11,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -77,15 +79,20 @@ enum HistoryFormat {
         headers.put(FIRST, String.valueOf(page.range().first()));
         headers.put(LAST, String.valueOf(page.range().last()));
         headers.put(THROUGH, String.valueOf(page.through()));
-        return new HttpAnswer(200, mediaType, level -> bytes(page, level), headers);
+        return new HttpAnswer(200, mediaType, level -> bytes(page.records(), level), headers);
     }
 
-    private byte[] bytes(HistoryPage page, ApiLevel level) {
-        long data = page.records().stream()
+    HttpAnswer answer(FramePage page) {
+        return new HttpAnswer(
+                200, mediaType, level -> bytes(page.frames(), level), Map.of(THROUGH, String.valueOf(page.through())));
+    }
+
+    private byte[] bytes(List<HistoryRecord> records, ApiLevel level) {
+        long data = records.stream()
                 .mapToLong(record -> record.data().length + ESTIMATED_OVERHEAD)
                 .sum();
         ByteArrayOutputStream out = new ByteArrayOutputStream((int) data);
-        page.records().forEach(record -> write(record, level, out));
+        records.forEach(record -> write(record, level, out));
         return out.toByteArray();
     }
 }

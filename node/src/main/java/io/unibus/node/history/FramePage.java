@@ -1,0 +1,26 @@
+package io.unibus.node.history;
+
+import java.util.List;
+
+/**
+ * The answer to a request for the frames of a queue at some positions.
+ *
+ * @param through the last position that it covers; a frame up to there that it lacks is gone
+ */
+public record FramePage(List<HistoryRecord> frames, long through) {
+    /** The most positions in one request. */
+    public static final int MOST_POSITIONS = 128;
+
+    public FramePage {
+        frames = List.copyOf(frames);
+    }
+
+    long bytes() {
+        return frames.stream().mapToLong(frame -> frame.data().length).sum();
+    }
+
+    /** Returns the positions that it does not cover. */
+    List<Long> rest(List<Long> positions) {
+        return positions.stream().filter(position -> position > through).toList();
+    }
+}
