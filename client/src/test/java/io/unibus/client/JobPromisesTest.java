@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
+import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.message.JobRecord;
+import io.unibus.protocol.message.JobRecordCodec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -246,6 +253,98 @@ final class JobPromisesTest {
 
         assertThat(results).extracting(JobResult::worker).contains(bob.endpoint(), carol.endpoint());
         assertThat(alice.texts(room)).hasSizeBetween(3 * 20 - 1, 3 * 20);
+    }
+
+    @Test
+    void anIdleWorkerDoesNotWaitForAFullOne() {
+        work(bob, ServiceOffer.named("work").concurrency(1), Duration.ofHours(1));
+        jobs(alice).submit(JOB);
+        world.time.pass(MOMENT);
+        work(carol, Duration.ZERO);
+
+        for (int number = 0; number < 20; number++) {
+            assertThat(jobs(alice).submit(JOB).await(Duration.ofMillis(190)).worker())
+                    .isEqualTo(carol.endpoint());
+        }
+    }
+
+    @Test
+    void aBacklogThatLeftTheMemoryIsDownloadedOnceMoreAndNotForEachJob() {
+        int count = 40;
+        byte[] content = new byte[1_000];
+        for (int ticket = 0; ticket < count; ticket++) {
+            FrameMessage record = JobRecordCodec.encode(
+                    new JobRecord.Job(ticket, "work", LONG, 1, Optional.empty(), MessageType.BYTES, content));
+            var unused = alice.in(room).publish(record.type(), record.bytes());
+        }
+        world.time.pass(MOMENT);
+        for (int number = 0; number < 10; number++) {
+            jobs(alice).submit(JobRequest.to("other").bytes(MessageType.BYTES, new byte[JobRequest.MAX_BYTES]));
+        }
+        world.time.pass(MOMENT);
+        AtomicInteger downloaded = new AtomicInteger();
+        world.node.onPage = length -> {
+            downloaded.addAndGet(length);
+            world.time.pass(Duration.ofMillis(10));
+        };
+
+        work(alice, Duration.ZERO);
+
+        assertThat(runs).hasSize(count);
+        assertThat(downloaded).hasValueBetween(count * content.length, 2 * count * content.length);
+    }
+
+    @Test
+    void theOptionsOfAQueueAreRefusedBeforeAnythingIsStored() {
+        List<JobRequest> requests = List.of(
+                JOB.delay(LONG),
+                JOB.at(Instant.EPOCH),
+                JOB.priority(-1),
+                JOB.group("g"),
+                JOB.timeLimit(LONG),
+                JOB.backoff(LONG),
+                JOB.header("a", "b"));
+
+        requests.forEach(request -> assertNeedsQueue(() -> jobs(alice).submit(request)));
+        assertNeedsQueue(() -> work(bob, ServiceOffer.named("work").rateLimit(1, LONG), Duration.ZERO));
+
+        assertThat(jobs(alice).list()).isEmpty();
+    }
+
+    private static void assertNeedsQueue(Runnable use) {
+        assertThatThrownBy(use::run)
+                .hasMessageContaining("--queue")
+                .isInstanceOfSatisfying(
+                        ProblemException.class,
+                        problem ->
+                                assertThat(problem.hasCode("room-not-a-queue")).isTrue());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aChosenFailureEndsTheJobWithItsCode(boolean isPermanent) {
+        jobs(bob).work("work", job -> {
+            throw isPermanent
+                    ? JobFailureException.permanent("busy", "why")
+                    : JobFailureException.retryAfter(MOMENT, "busy", "why");
+        });
+        JobHandle job = jobs(alice).submit(JOB);
+
+        assertFails("busy", job, LONG);
+        assertThatThrownBy(() -> job.await(LONG)).hasMessage("why");
+        assertThat(job.info().attempts()).isEqualTo(1);
+    }
+
+    @Test
+    void onlyALaterSubmissionOfAKeyIsADuplicate() {
+        JobHandle first = jobs(alice).submit(JOB.key("k"));
+        JobHandle second = jobs(alice).submit(JOB.key("k"));
+        JobHandle found = jobs(alice).find(first.id()).orElseThrow();
+
+        assertThat(second.id()).isEqualTo(first.id());
+        assertThat(List.of(first, second, found))
+                .extracting(JobHandle::isDuplicate)
+                .containsExactly(false, true, false);
     }
 
     @Test

@@ -146,6 +146,8 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
 
     private JobEngine historyJobs(RoomEpochs known) {
         return new RoomJobs(new JobContext(
+                room.subject(),
+                room.policy().history().orElseThrow(),
                 known.chain(),
                 client.signer(),
                 client.runtime(),

@@ -5,6 +5,8 @@ import io.unibus.client.internal.call.RoomCalls;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.Subject;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.KnownChain;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,8 @@ import java.util.function.Supplier;
  * @param onFailure receives a failure that must end the room
  */
 public record JobContext(
+        Subject subject,
+        HistoryPolicy limits,
         KnownChain chain,
         EncryptedRoomCodec.FrameSigner signer,
         ClientRuntime runtime,

@@ -98,6 +98,10 @@ final class JobEntry {
         return state != JobInfo.State.WAITING && state != JobInfo.State.RUNNING;
     }
 
+    boolean hasExpired() {
+        return state == JobInfo.State.EXPIRED;
+    }
+
     /** Returns whether a worker has ended it, so that {@link #latest} is its outcome. */
     boolean hasOutcome() {
         return hasOutcome;

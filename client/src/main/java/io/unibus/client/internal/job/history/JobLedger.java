@@ -29,7 +29,7 @@ final class JobLedger {
     private final Consumer<JobEntry> onEnded;
     private final Map<String, JobEntry> jobs = new LinkedHashMap<>();
     private final Map<String, Set<JobEntry>> open = new HashMap<>();
-    private final Set<JobEntry> inLastAttempt = new LinkedHashSet<>();
+    private final Set<JobEntry> running = new LinkedHashSet<>();
     private final Map<JobEntry.Key, JobEntry> keys = new HashMap<>();
 
     /** The position of the last record that names a link, by the link's number. */
@@ -77,8 +77,8 @@ final class JobLedger {
             change.accept(job);
             if (job.isOver()) {
                 ended(job);
-            } else if (job.hasNoAttemptLeft()) {
-                inLastAttempt.add(job);
+            } else if (job.attempts() > 0) {
+                running.add(job);
             }
         }
     }
@@ -95,7 +95,7 @@ final class JobLedger {
 
     private void ended(JobEntry job) {
         open.computeIfPresent(job.service, (same, others) -> others.remove(job) && others.isEmpty() ? null : others);
-        inLastAttempt.remove(job);
+        running.remove(job);
         onEnded.accept(job);
     }
 
@@ -125,7 +125,7 @@ final class JobLedger {
         unconfirmed.putAll(jobs);
         jobs.clear();
         open.clear();
-        inLastAttempt.clear();
+        running.clear();
         keys.clear();
         links.clear();
     }
@@ -160,8 +160,8 @@ final class JobLedger {
         return open.getOrDefault(service, Set.of());
     }
 
-    /** Returns the open jobs that another claim would end. */
-    Collection<JobEntry> inLastAttempt() {
-        return inLastAttempt;
+    /** Returns the open jobs that have a holder. */
+    Collection<JobEntry> running() {
+        return running;
     }
 }

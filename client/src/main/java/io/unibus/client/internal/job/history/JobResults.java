@@ -60,9 +60,9 @@ final class JobResults {
         }
     }
 
-    JobHandle handleOf(JobEntry job) {
+    JobHandle handleOf(JobEntry job, boolean isDuplicate) {
         synchronized (ledger) {
-            return new Handle(job, job.id());
+            return new Handle(job, job.id(), isDuplicate);
         }
     }
 
@@ -122,7 +122,7 @@ final class JobResults {
                 : new CallException(
                         CallException.EXPIRED,
                         "job " + job.id() + " has left the room's history before its result was read: submit it"
-                                + " again, or use a room with a longer history");
+                                + " again, and use a queue (`unibus room create NAME --queue`), which keeps open jobs");
     }
 
     private CompletableFuture<JobResult> resultOf(JobEntry job) {
@@ -164,10 +164,17 @@ final class JobResults {
     private final class Handle implements JobHandle {
         private final JobEntry job;
         private final String id;
+        private final boolean isDuplicate;
 
-        Handle(JobEntry job, String id) {
+        Handle(JobEntry job, String id, boolean isDuplicate) {
             this.job = job;
             this.id = id;
+            this.isDuplicate = isDuplicate;
+        }
+
+        @Override
+        public boolean isDuplicate() {
+            return isDuplicate;
         }
 
         @Override

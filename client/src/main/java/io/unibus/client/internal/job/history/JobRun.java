@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandler;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
@@ -53,9 +54,10 @@ final class JobRun {
             if (isCancelled) {
                 return Optional.empty();
             }
-            outcome = thrown.map(HandlerErrors::errorFor).map(this::failure).orElse(result);
+            outcome = thrown.map(this::failure).orElse(result);
         }
-        thrown.filter(failure -> !HandlerErrors.isChosen(failure)).ifPresent(onHandlerFailed);
+        thrown.filter(failure -> !HandlerErrors.isChosen(failure) && !(failure instanceof JobFailureException))
+                .ifPresent(onHandlerFailed);
         return Optional.of(outcome);
     }
 
@@ -68,7 +70,10 @@ final class JobRun {
         }
     }
 
-    private JobRecord.Done failure(CallException error) {
+    private JobRecord.Done failure(Throwable thrown) {
+        CallException error = thrown instanceof JobFailureException chosen
+                ? new CallException(chosen.code(), String.valueOf(chosen.getMessage()))
+                : HandlerErrors.errorFor(thrown);
         String text = String.valueOf(error.getMessage());
         byte[] shortened = text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH))
                 .getBytes(StandardCharsets.UTF_8);

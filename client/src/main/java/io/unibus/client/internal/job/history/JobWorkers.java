@@ -117,7 +117,7 @@ final class JobWorkers {
         }
     }
 
-    private record Candidate(JobEntry job, long dueAt) {}
+    private record Candidate(JobEntry job, long turnAt) {}
 
     JobWorkers(JobContext room, LeaseClock clock, JobLedger ledger, RecordStore records, JobResults results) {
         this.room = room;
@@ -185,15 +185,20 @@ final class JobWorkers {
         if (places <= 0) {
             return;
         }
-        WorkerRanks ranks = new WorkerRanks(present, service.offer.name());
+        List<RecordOrigin> claims = new ArrayList<>();
+        for (JobEntry job : ledger.running()) {
+            if (job.service.equals(service.offer.name()) && !attempts.containsKey(job)) {
+                claims.add(job.latest());
+            }
+        }
+        WorkerRanks ranks = new WorkerRanks(present, service.offer.name(), claims);
         List<Candidate> due = new ArrayList<>();
         int free = 0;
         for (JobEntry job : ledger.open(service.offer.name())) {
             if (service.takes(job) && !job.hasNoAttemptLeft() && !attempts.containsKey(job)) {
                 long freeAt = job.freeAt(listeningSince);
-                long dueAt = freeAt + ranks.delay(job);
-                if (isDue(dueAt, now)) {
-                    due.add(new Candidate(job, dueAt));
+                if (isDue(freeAt + ranks.delay(job), now)) {
+                    due.add(new Candidate(job, freeAt + ranks.delayAmongAll(job)));
                 }
                 if (freeAt <= now && ++free >= places + CHOICE) {
                     break;
@@ -201,7 +206,7 @@ final class JobWorkers {
             }
         }
         due.stream()
-                .sorted(Comparator.comparingLong(Candidate::dueAt))
+                .sorted(Comparator.comparingLong(Candidate::turnAt))
                 .limit(places)
                 .toList()
                 .forEach(candidate -> claim(candidate.job(), Optional.of(service), now));
@@ -210,10 +215,13 @@ final class JobWorkers {
     /** Ends the jobs whose last worker is lost. Who waits for one does so too, since no worker may be left. */
     @GuardedBy("ledger")
     private void endAbandoned(long listeningSince, long now) {
-        for (JobEntry job : ledger.inLastAttempt()) {
+        for (JobEntry job : ledger.running()) {
             Service service = services.get(job.service);
             boolean cares = (service != null && service.takes(job)) || results.isAwaited(job);
-            if (cares && !attempts.containsKey(job) && isDue(job.freeAt(listeningSince), now)) {
+            if (cares
+                    && job.hasNoAttemptLeft()
+                    && !attempts.containsKey(job)
+                    && isDue(job.freeAt(listeningSince), now)) {
                 claim(job, Optional.empty(), now);
             }
         }

@@ -26,4 +26,14 @@ record RecordOrigin(
                 frame.senderName(),
                 frame.sentAt());
     }
+
+    /** Returns the part of the id that all records of its frame share. */
+    String frame() {
+        return id.substring(0, id.lastIndexOf('-'));
+    }
+
+    /** Returns the part of the id that all records of its sender's session share. */
+    String session() {
+        return id.substring(0, frame().lastIndexOf('-'));
+    }
 }

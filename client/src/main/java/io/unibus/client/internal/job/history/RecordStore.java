@@ -14,16 +14,20 @@ import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.JobRecordCodec;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Writes records to the history, and reads the contents and results of jobs from it. It keeps only the latest ones in memory, so
- * that a history may be larger than the heap. Thread-safe.
+ * Writes records to the history, and reads the contents and results of jobs from it. It keeps only those in memory that it read last,
+ * so that a history may be larger than the heap. Thread-safe.
  */
 final class RecordStore {
     private static final int MOST_KEPT_BYTES = 8 << 20;
@@ -31,6 +35,10 @@ final class RecordStore {
     private static final int TICKET_BITS = 53;
 
     private record Kept(JobRecord record, int size) {}
+
+    private record Frame(long position, String id) {}
+
+    private record Wanted(RecordOrigin origin, CompletableFuture<Optional<JobRecord>> result) {}
 
     private final HistoryFollower history;
     private final Function<FrameMessage, CompletableFuture<Receipt>> publisher;
@@ -42,6 +50,10 @@ final class RecordStore {
 
     @GuardedBy("this")
     private int keptBytes;
+
+    /** The frames that are being fetched. All who want a record of a frame share one download. */
+    @GuardedBy("this")
+    private final Map<Frame, List<Wanted>> fetches = new HashMap<>();
 
     RecordStore(
             HistoryFollower history,
@@ -80,10 +92,10 @@ final class RecordStore {
         }
     }
 
-    /** Keeps a record of about that many bytes, in place of the oldest ones. */
+    /** Keeps a content or result of about that many bytes, in place of the oldest ones. */
     synchronized void keep(RecordOrigin origin, JobRecord record, int length) {
         Kept entry = new Kept(record, length + RECORD_OVERHEAD);
-        if (kept.putIfAbsent(origin, entry) == null) {
+        if (!(record instanceof JobRecord.Claim) && kept.putIfAbsent(origin, entry) == null) {
             keptBytes += entry.size();
         }
         for (Iterator<Kept> oldest = kept.values().iterator(); keptBytes > MOST_KEPT_BYTES; oldest.remove()) {
@@ -92,23 +104,28 @@ final class RecordStore {
     }
 
     /**
-     * Returns a record that was read before, on a thread that may be blocked; empty when the history no longer has it. Tries
-     * until a node answers, or the result is cancelled.
+     * Returns a record that was read before; empty when the history no longer has it. Tries until a node answers, or the result is
+     * cancelled. What depends on the result must not block.
      */
-    CompletableFuture<Optional<JobRecord>> read(RecordOrigin origin) {
-        CompletableFuture<Optional<JobRecord>> result = new CompletableFuture<>();
-        Runnable attempt = () -> {
-            if (!result.isDone()) {
-                result.complete(findKept(origin).or(() -> fetch(origin)));
-            }
-        };
-        new SerialTask(
-                        runtime,
-                        ClientRuntime.Work.CALLS,
-                        ClientFailures.despiteRefusals(attempt),
-                        result::completeExceptionally)
-                .request();
-        return result;
+    synchronized CompletableFuture<Optional<JobRecord>> read(RecordOrigin origin) {
+        Kept known = kept.get(origin);
+        if (known != null) {
+            return CompletableFuture.completedFuture(Optional.of(known.record()));
+        }
+        Frame frame = new Frame(origin.position().position(), origin.frame());
+        Wanted wanted = new Wanted(origin, new CompletableFuture<>());
+        List<Wanted> all = fetches.computeIfAbsent(frame, first -> new ArrayList<>());
+        all.add(wanted);
+        if (all.size() == 1) {
+            new SerialTask(
+                            runtime,
+                            ClientRuntime.Work.CALLS,
+                            ClientFailures.despiteRefusals(() -> fetch(frame)),
+                            failure -> endFetch(frame)
+                                    .forEach(each -> each.result().completeExceptionally(failure)))
+                    .request();
+        }
+        return wanted.result();
     }
 
     /** Returns whether records are being downloaded. */
@@ -116,14 +133,32 @@ final class RecordStore {
         return history.isReading();
     }
 
-    private synchronized Optional<JobRecord> findKept(RecordOrigin origin) {
-        return Optional.ofNullable(kept.get(origin)).map(Kept::record);
+    /** Fetches a frame, and keeps all its contents and results, since their jobs are likely to be next. */
+    private void fetch(Frame frame) {
+        if (endIfUnwanted(frame)) {
+            return;
+        }
+        Map<String, JobRecord> found = new HashMap<>();
+        for (DecodedMessage message : history.readAgain(frame.position())) {
+            decode(message).ifPresent(record -> {
+                RecordOrigin origin = RecordOrigin.of(message);
+                found.put(origin.id(), record);
+                keep(origin, record, message.content().length());
+            });
+        }
+        for (Wanted wanted : endFetch(frame)) {
+            wanted.result()
+                    .complete(Optional.ofNullable(found.get(wanted.origin().id())));
+        }
     }
 
-    private Optional<JobRecord> fetch(RecordOrigin origin) {
-        return history.readAgain(origin.position().position()).stream()
-                .filter(message -> RecordOrigin.of(message).id().equals(origin.id()))
-                .findFirst()
-                .flatMap(RecordStore::decode);
+    private synchronized boolean endIfUnwanted(Frame frame) {
+        fetches.computeIfPresent(
+                frame, (same, all) -> all.removeIf(each -> each.result().isDone()) && all.isEmpty() ? null : all);
+        return !fetches.containsKey(frame);
+    }
+
+    private synchronized List<Wanted> endFetch(Frame frame) {
+        return Objects.requireNonNullElse(fetches.remove(frame), List.of());
     }
 }

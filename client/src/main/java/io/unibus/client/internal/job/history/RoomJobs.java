@@ -7,7 +7,9 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.job.JobEngine;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.HistoryFollower;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobInfo;
@@ -36,6 +38,9 @@ public final class RoomJobs implements JobEngine {
     @GuardedBy("itself")
     private final JobLedger ledger;
 
+    @GuardedBy("ledger")
+    private final ExpiryWatch expiry;
+
     private final HistoryFollower history;
     private final RecordStore records;
     private final JobResults results;
@@ -59,6 +64,7 @@ public final class RoomJobs implements JobEngine {
         this.parts = parts;
         LedgerFeed feed = new LedgerFeed();
         this.ledger = new JobLedger(parts.chain()::wasMember, this::ended);
+        this.expiry = new ExpiryWatch(parts.subject(), parts.limits());
         this.history = parts.follower().apply(feed);
         this.records = new RecordStore(
                 history, parts.publisher(), parts.runtime(), parts.signer().random());
@@ -83,17 +89,29 @@ public final class RoomJobs implements JobEngine {
                 if (isClosed) {
                     return;
                 }
-                if (results.isAnyAwaited() || workers.hasServices() || hasRead) {
+                if (results.isAnyAwaited() || workers.hasServices() || hasRead || expiry.isAnyAtRisk()) {
                     history.checkEnd();
                 }
                 hasRead = false;
             }
+            warn();
             scheduleCheck();
         });
     }
 
     private void ended(JobEntry job) {
+        synchronized (ledger) {
+            expiry.ended(job, ledger.isCurrent());
+        }
         results.ended(job);
+    }
+
+    private void warn() {
+        List<String> warnings;
+        synchronized (ledger) {
+            warnings = ledger.isCurrent() ? expiry.takeWarnings(parts.runtime().instant()) : List.of();
+        }
+        warnings.forEach(warning -> ClientLog.warn("{0}", warning));
     }
 
     private void wake() {
@@ -120,7 +138,9 @@ public final class RoomJobs implements JobEngine {
                 long now = now();
                 hasRead |= !messages.isEmpty();
                 messages.forEach(message -> RecordStore.decode(message).ifPresent(one -> apply(message, one, now)));
+                expiry.count(messages);
             }
+            warn();
             wake();
         }
 
@@ -130,13 +150,17 @@ public final class RoomJobs implements JobEngine {
             if (parts.chain().wasRemovedAfter(parts.signer().endpoint(), origin.link())) {
                 return; // this member lacks the keys of its absence, in which the job may have ended
             }
-            if (!(record instanceof JobRecord.Claim)) {
-                records.keep(origin, record, message.content().length());
-            }
+            records.keep(origin, record, message.content().length());
             ledger.apply(origin, record, now);
-            if (record instanceof JobRecord.Job job && message.origin().isMine()) {
-                Optional.ofNullable(byTicket.get(job.ticket()))
-                        .ifPresent(submission -> ledger.find(origin.id()).ifPresent(submission::complete));
+            if (record instanceof JobRecord.Job job) {
+                Optional<JobEntry> added = ledger.find(origin.id());
+                if (added.isPresent() && !added.get().isOver()) {
+                    expiry.watch(added.get(), parts.runtime().instant());
+                }
+                if (message.origin().isMine()) {
+                    Optional.ofNullable(byTicket.get(job.ticket()))
+                            .ifPresent(submission -> added.ifPresent(submission::complete));
+                }
             }
         }
 
@@ -152,29 +176,53 @@ public final class RoomJobs implements JobEngine {
 
         @Override
         public void wentBack() {
-            change(JobLedger::restart);
+            synchronized (ledger) {
+                ledger.restart();
+                expiry.restart();
+            }
+            wake();
         }
 
         private void change(Consumer<JobLedger> change) {
             synchronized (ledger) {
                 change.accept(ledger);
             }
+            warn();
             wake();
         }
     }
 
     @Override
     public JobHandle submit(JobRequest request) {
+        refuseQueueOptions(request);
         Optional<JobEntry.Key> key =
                 request.key().map(name -> new JobEntry.Key(parts.signer().endpoint(), request.service(), name));
         if (key.flatMap(this::submissionOf).isEmpty() && (key.isPresent() || !isCurrent())) {
             history.awaitEnd(JobResults.PATIENCE);
         }
-        CompletableFuture<JobEntry> submission = submitOnce(request, key);
+        CompletableFuture<JobEntry> own = new CompletableFuture<>();
+        Optional<CompletableFuture<JobEntry>> earlier = submitOnce(request, key, own);
+        CompletableFuture<JobEntry> submission = earlier.orElse(own);
         if (!parts.runtime().await(submission, JobResults.PATIENCE) && !awaitTransfer(submission, request)) {
             throw notConfirmed("no node has confirmed it, and this client goes on trying");
         }
-        return results.handleOf(JobResults.valueOf(submission));
+        return results.handleOf(JobResults.valueOf(submission), earlier.isPresent());
+    }
+
+    /** Refuses what the records of a history cannot express. */
+    private static void refuseQueueOptions(JobRequest request) {
+        refuseIf(request.delay().isPresent() || request.at().isPresent(), "delayed jobs");
+        refuseIf(request.priority() != 0, "priorities");
+        refuseIf(request.group().isPresent(), "groups");
+        refuseIf(request.timeLimit().isPresent(), "time limits");
+        refuseIf(request.backoff().isPresent(), "retries with backoff");
+        refuseIf(!request.headers().isEmpty(), "headers of jobs");
+    }
+
+    private static void refuseIf(boolean isUsed, String feature) {
+        if (isUsed) {
+            throw QueueLimits.needsQueue(feature);
+        }
     }
 
     /** Waits for the further time that a job needs on a slow network, while the link lives. Returns whether it is decided. */
@@ -202,7 +250,9 @@ public final class RoomJobs implements JobEngine {
         }
     }
 
-    private CompletableFuture<JobEntry> submitOnce(JobRequest request, Optional<JobEntry.Key> key) {
+    /** Returns the earlier submission with the key. If there is none, it writes the job, and later completes {@code submission}. */
+    private Optional<CompletableFuture<JobEntry>> submitOnce(
+            JobRequest request, Optional<JobEntry.Key> key, CompletableFuture<JobEntry> submission) {
         JobRecord.Job job = new JobRecord.Job(
                 records.newTicket(),
                 request.service(),
@@ -212,11 +262,10 @@ public final class RoomJobs implements JobEngine {
                 request.body().type(),
                 request.body().bytes());
         long ticket = job.ticket();
-        CompletableFuture<JobEntry> submission = new CompletableFuture<>();
         synchronized (ledger) {
             Optional<CompletableFuture<JobEntry>> earlier = key.flatMap(this::submissionOf);
             if (earlier.isPresent()) {
-                return earlier.get();
+                return earlier;
             }
             byTicket.put(ticket, submission);
             key.ifPresent(name -> byKey.put(name, submission));
@@ -231,7 +280,7 @@ public final class RoomJobs implements JobEngine {
                         failure == null ? notConfirmed("the history does not show it") : failure);
             }
         });
-        return submission;
+        return Optional.empty();
     }
 
     private OutcomeUnknownException notConfirmed(String why) {
@@ -246,7 +295,7 @@ public final class RoomJobs implements JobEngine {
         if (!isCurrent() || findRead(id).isEmpty()) {
             history.awaitEnd(JobResults.PATIENCE);
         }
-        return findRead(id).map(results::handleOf);
+        return findRead(id).map(job -> results.handleOf(job, false));
     }
 
     private Optional<JobEntry> findRead(String id) {
@@ -265,6 +314,7 @@ public final class RoomJobs implements JobEngine {
 
     @Override
     public ServiceHandle work(ServiceOffer offer, JobHandler handler) {
+        refuseIf(offer.rateLimit().isPresent(), "rate limits");
         return workers.add(offer, handler);
     }
 
