@@ -23,6 +23,9 @@ final class LayersTest {
     private static final List<String> LAYERS = List.of(
             "text",
             "runtime",
+            "queue.record",
+            "queue.ledger",
+            "queue.cron",
             "http",
             "state",
             "profile",
@@ -35,6 +38,10 @@ final class LayersTest {
             "receive",
             "presence",
             "call",
+            "job",
+            "queue.log",
+            "queue.worker",
+            "queue",
             "job.history",
             "room");
 
@@ -71,6 +78,32 @@ final class LayersTest {
                             .toArray(String[]::new))
                     .check(MODULE);
         }
+    }
+
+    @Test
+    void everyPackageIsALayer() {
+        assertThat(MODULE.stream()
+                        .map(JavaClass::getPackageName)
+                        .filter(name -> name.startsWith(INTERNAL))
+                        .map(name -> name.substring(INTERNAL.length()))
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(LAYERS);
+    }
+
+    @Test
+    void jobsInAHistoryNeedNoEngineOfAQueue() {
+        noClasses()
+                .that()
+                .resideInAPackage(INTERNAL + "job..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(
+                        INTERNAL + "queue",
+                        INTERNAL + "queue.ledger",
+                        INTERNAL + "queue.log",
+                        INTERNAL + "queue.worker")
+                .because("a change to queues must not change the rules that released workers follow")
+                .check(MODULE);
     }
 
     @Test

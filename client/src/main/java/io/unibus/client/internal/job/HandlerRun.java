@@ -52,16 +52,19 @@ public final class HandlerRun {
                 return Optional.of(new Replied(result));
             }
         }
-        Throwable chosen = thrown instanceof JobFailureException failure
-                ? new CallException(failure.code(), String.valueOf(failure.getMessage()))
-                : thrown;
-        if (!HandlerErrors.isChosen(chosen)) {
+        if (thrown instanceof JobFailureException chosen) {
+            return Optional.of(new Threw(chosen.code(), textOf(chosen), thrown));
+        }
+        if (!HandlerErrors.isChosen(thrown)) {
             onHandlerFailed.accept(thrown);
         }
-        CallException error = HandlerErrors.errorFor(chosen);
-        String text = error.getMessage();
-        return Optional.of(new Threw(
-                error.code(), text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH)), thrown));
+        CallException error = HandlerErrors.errorFor(thrown);
+        return Optional.of(new Threw(error.code(), textOf(error), thrown));
+    }
+
+    private static String textOf(Exception error) {
+        String text = String.valueOf(error.getMessage());
+        return text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH));
     }
 
     private static Optional<Throwable> thrownBy(JobHandler handler, IncomingJob job) {

@@ -30,7 +30,12 @@ public final class LeaseClock {
     }
 
     public long now() {
-        return runtime.nanoTime() - begunAt;
+        return at(runtime.nanoTime());
+    }
+
+    /** Converts a nano time of the runtime. */
+    public long at(long nanoTime) {
+        return nanoTime - begunAt;
     }
 
     /** Returns whether a time has come. If not, the alarm rings by then. */

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job.history;
 
+import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.message.JobRecord;
 import java.time.Duration;
@@ -11,8 +12,6 @@ import java.util.Optional;
  * thinks so. Guarded by the ledger.
  */
 final class JobLease {
-    static final long NEVER = Long.MAX_VALUE;
-
     /** The delay after a record that was not stored, and after the first that had no effect. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
@@ -119,7 +118,7 @@ final class JobLease {
 
     /** Returns the time at which the clock alone changes something. */
     long wakeAt() {
-        long write = state == State.OVER || isWriting ? NEVER : writeAt;
+        long write = state == State.OVER || isWriting ? LeaseClock.NEVER : writeAt;
         return state == State.HELD ? Math.min(write, begunAt + length) : write;
     }
 }

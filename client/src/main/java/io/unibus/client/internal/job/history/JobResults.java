@@ -1,10 +1,10 @@
 package io.unibus.client.internal.job.history;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
-import io.unibus.client.UnreachableException;
 import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
@@ -12,52 +12,22 @@ import io.unibus.client.job.JobResult;
 import io.unibus.protocol.message.JobRecord;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /** The program's handles of jobs, and those who wait for their results. Thread-safe. */
 final class JobResults {
-    /** The time for which a method waits for a node. */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
-
-    /** A limit that stands for none, and whose nanoseconds can be added. */
-    private static final Duration FOR_EVER = Duration.ofDays(36_500);
-
     private final JobLedger ledger;
     private final RecordStore records;
     private final ClientRuntime runtime;
     private final Runnable onAwaited;
-
-    @GuardedBy("ledger")
-    private final Map<JobEntry, List<CompletableFuture<JobResult>>> awaited = new HashMap<>();
-
-    @GuardedBy("ledger")
-    private final Set<CompletableFuture<JobResult>> incomplete = new LinkedHashSet<>();
-
-    @GuardedBy("ledger")
-    private Optional<ClientException> closed = Optional.empty();
+    private final ResultWaiters<JobEntry> waiters = new ResultWaiters<>();
 
     JobResults(JobLedger ledger, RecordStore records, ClientRuntime runtime, Runnable onAwaited) {
         this.ledger = ledger;
         this.records = records;
         this.runtime = runtime;
         this.onAwaited = onAwaited;
-    }
-
-    /** Returns the value of a completed future, or throws its failure. */
-    static <T> T valueOf(CompletableFuture<T> completed) {
-        try {
-            return completed.join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof RuntimeException failure ? failure : e;
-        }
     }
 
     JobHandle handleOf(JobEntry job, boolean isDuplicate) {
@@ -67,22 +37,16 @@ final class JobResults {
     }
 
     boolean isAwaited(JobEntry job) {
-        synchronized (ledger) {
-            return awaited.containsKey(job);
-        }
+        return waiters.isAwaited(job);
     }
 
     boolean isAnyAwaited() {
-        synchronized (ledger) {
-            return !awaited.isEmpty();
-        }
+        return !waiters.isEmpty();
     }
 
-    /** Has the waiters of a job completed on other threads. */
+    /** Has the waiters of a job completed on other threads. Call it with the ledger's monitor. */
     void ended(JobEntry job) {
-        synchronized (ledger) {
-            Optional.ofNullable(awaited.remove(job)).ifPresent(all -> all.forEach(result -> deliver(job, result)));
-        }
+        waiters.take(job).forEach(result -> deliver(job, result));
     }
 
     private void deliver(JobEntry job, CompletableFuture<JobResult> result) {
@@ -126,39 +90,19 @@ final class JobResults {
     }
 
     private CompletableFuture<JobResult> resultOf(JobEntry job) {
-        CompletableFuture<JobResult> result = new CompletableFuture<>();
+        CompletableFuture<JobResult> result = waiters.add(job);
         synchronized (ledger) {
-            if (closed.isPresent()) {
-                return CompletableFuture.failedFuture(closed.get());
-            }
-            incomplete.add(result);
             if (job.isOver()) {
-                deliver(job, result);
-            } else {
-                awaited.computeIfAbsent(job, first -> new ArrayList<>()).add(result);
+                ended(job);
             }
         }
-        var unused = result.whenComplete((value, failure) -> forget(job, result));
         onAwaited.run();
         return result;
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private void forget(JobEntry job, CompletableFuture<JobResult> result) {
-        synchronized (ledger) {
-            incomplete.remove(result);
-            awaited.computeIfPresent(job, (same, all) -> all.remove(result) && all.isEmpty() ? null : all);
-        }
-    }
-
     /** Fails all who wait. */
     void close(ClientException reason) {
-        List<CompletableFuture<JobResult>> left;
-        synchronized (ledger) {
-            closed = Optional.of(reason);
-            left = List.copyOf(incomplete);
-        }
-        left.forEach(result -> result.completeExceptionally(reason));
+        waiters.close(reason);
     }
 
     private final class Handle implements JobHandle {
@@ -191,33 +135,7 @@ final class JobResults {
 
         @Override
         public JobResult await(Duration limit) {
-            CompletableFuture<JobResult> result = resultOf(job);
-            try {
-                if (!runtime.await(result, limit.compareTo(FOR_EVER) < 0 ? limit : FOR_EVER)) {
-                    requireOver();
-                    while (!runtime.await(result, PATIENCE)) {
-                        if (!records.isReading()) {
-                            throw new UnreachableException("cannot read the result of job " + id + ": no node answers");
-                        }
-                    }
-                }
-                return valueOf(result);
-            } finally {
-                result.cancel(false);
-            }
-        }
-
-        private void requireOver() {
-            synchronized (ledger) {
-                if (!job.isOver()) {
-                    throw new CallException(
-                            CallException.DEADLINE,
-                            "job " + id + " has no result yet, and stays in the queue: "
-                                    + (job.attempts() == 0
-                                            ? "no worker of " + job.service + " has taken it"
-                                            : "it is in attempt " + job.attempts()));
-                }
-            }
+            return JobWaits.awaitResult(runtime, this, limit, records::isReading);
         }
 
         @Override

@@ -1,14 +1,20 @@
 package io.unibus.client.internal.job.history;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.call.CallPart;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.job.HandlerRun;
+import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.client.internal.runtime.TaskQueue;
 import io.unibus.client.job.JobHandler;
+import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,16 +31,9 @@ final class JobWorkers {
     /** The number of the oldest free jobs among which a worker chooses, beyond those that it can start. */
     private static final int CHOICE = 256;
 
-    /** The time of leases, in nanoseconds that are not negative. */
-    interface LeaseClock {
-        long now();
-
-        /** Returns the time since which the history is followed without an outage; empty during one. */
-        OptionalLong listeningSince();
-    }
-
     private final JobContext room;
     private final LeaseClock clock;
+    private final HistoryFollower history;
     private final RecordStore records;
     private final JobResults results;
 
@@ -49,9 +48,6 @@ final class JobWorkers {
 
     @GuardedBy("ledger")
     private final Map<JobEntry, Attempt> attempts = new LinkedHashMap<>();
-
-    @GuardedBy("ledger")
-    private long timerAt = JobLease.NEVER;
 
     @GuardedBy("ledger")
     private boolean isLeaving;
@@ -93,7 +89,7 @@ final class JobWorkers {
         final JobEntry job;
         final JobLease lease;
         final Optional<Service> service;
-        Optional<JobRun> run = Optional.empty();
+        Optional<HandlerRun> run = Optional.empty();
         CompletableFuture<?> content = CompletableFuture.completedFuture(true);
 
         Attempt(JobEntry job, JobLease lease, Optional<Service> service) {
@@ -110,18 +106,35 @@ final class JobWorkers {
             return run.isPresent() || lease.state() == JobLease.State.CLAIMING;
         }
 
+        /** Returns the record of an outcome. Every failure is final. */
+        JobRecord.Done recordOf(HandlerRun.Outcome outcome) {
+            if (outcome instanceof HandlerRun.Threw error) {
+                byte[] text = error.text().getBytes(StandardCharsets.UTF_8);
+                return new JobRecord.Done(job.id(), lease.ticket(), Optional.of(error.code()), MessageType.TEXT, text);
+            }
+            CallPart result = ((HandlerRun.Replied) outcome).result();
+            return new JobRecord.Done(job.id(), lease.ticket(), Optional.empty(), result.type(), result.bytes());
+        }
+
         void stop() {
             lease.giveUp();
-            run.ifPresent(JobRun::cancel);
+            run.ifPresent(running -> running.cancel(ClaimedJob.lost()));
             content.cancel(false);
         }
     }
 
     private record Candidate(JobEntry job, long turnAt) {}
 
-    JobWorkers(JobContext room, LeaseClock clock, JobLedger ledger, RecordStore records, JobResults results) {
+    JobWorkers(
+            JobContext room,
+            LeaseClock clock,
+            HistoryFollower history,
+            JobLedger ledger,
+            RecordStore records,
+            JobResults results) {
         this.room = room;
         this.clock = clock;
+        this.history = history;
         this.ledger = ledger;
         this.records = records;
         this.results = results;
@@ -149,15 +162,17 @@ final class JobWorkers {
             long now = clock.now();
             List.copyOf(attempts.values()).forEach(attempt -> update(attempt, now));
             if (ledger.isCurrent() && !isLeaving) {
-                OptionalLong since = clock.listeningSince();
+                OptionalLong since = history.liveSince();
                 if (since.isPresent()) {
-                    services.values().forEach(service -> fill(service, present, since.getAsLong(), now));
-                    endAbandoned(since.getAsLong(), now);
+                    services.values().forEach(service -> fill(service, present, clock.at(since.getAsLong()), now));
+                    endAbandoned(clock.at(since.getAsLong()), now);
                 }
             }
             for (Attempt attempt : attempts.values()) {
                 attempt.lease.takeDue(now).ifPresent(record -> writes.add(() -> write(attempt.lease, record)));
-                wakeAt(attempt.lease.wakeAt(), now);
+                if (clock.isDue(attempt.lease.wakeAt())) {
+                    wake();
+                }
             }
         }
     }
@@ -197,7 +212,7 @@ final class JobWorkers {
         for (JobEntry job : ledger.open(service.offer.name())) {
             if (service.takes(job) && !job.hasNoAttemptLeft() && !attempts.containsKey(job)) {
                 long freeAt = job.freeAt(listeningSince);
-                if (isDue(freeAt + ranks.delay(job), now)) {
+                if (clock.isDue(freeAt + ranks.delay(job))) {
                     due.add(new Candidate(job, freeAt + ranks.delayAmongAll(job)));
                 }
                 if (freeAt <= now && ++free >= places + CHOICE) {
@@ -221,34 +236,9 @@ final class JobWorkers {
             if (cares
                     && job.hasNoAttemptLeft()
                     && !attempts.containsKey(job)
-                    && isDue(job.freeAt(listeningSince), now)) {
+                    && clock.isDue(job.freeAt(listeningSince))) {
                 claim(job, Optional.empty(), now);
             }
-        }
-    }
-
-    /** Returns whether a time has come. If not, there is a review at that time. */
-    @GuardedBy("ledger")
-    private boolean isDue(long time, long now) {
-        if (time > now) {
-            wakeAt(time, now);
-        }
-        return time <= now;
-    }
-
-    @GuardedBy("ledger")
-    private void wakeAt(long time, long now) {
-        if (time < timerAt) {
-            timerAt = time;
-            room.runtime().schedule(Duration.ofNanos(Math.max(0, time - now)), () -> {
-                synchronized (ledger) {
-                    if (timerAt != time) {
-                        return; // an earlier one has taken its place
-                    }
-                    timerAt = JobLease.NEVER;
-                }
-                wake();
-            });
         }
     }
 
@@ -274,8 +264,10 @@ final class JobWorkers {
             return;
         }
         JobHandler handler = attempt.service.get().handler;
-        JobRun run = new JobRun(attempt.job.origin(), attempt.job.attempts(), attempt.lease.ticket());
-        CompletableFuture<Optional<JobRecord>> content = records.read(attempt.job.origin());
+        HandlerRun run = new HandlerRun();
+        RecordOrigin origin = attempt.job.origin();
+        int number = attempt.job.attempts();
+        CompletableFuture<Optional<JobRecord>> content = records.read(origin);
         attempt.run = Optional.of(run);
         attempt.content = content;
         var unused = content.exceptionally(failure -> Optional.empty())
@@ -283,15 +275,19 @@ final class JobWorkers {
                         record -> finish(
                                 attempt,
                                 record.orElse(null) instanceof JobRecord.Job job
-                                        ? run.run(handler, job, room.onHandlerFailed())
+                                        ? run.run(
+                                                handler,
+                                                new ClaimedJob(origin, job, number, run),
+                                                room.onHandlerFailed())
                                         : Optional.empty()),
                         room.runtime().executor(ClientRuntime.Work.CALLS));
     }
 
-    private void finish(Attempt attempt, Optional<JobRecord.Done> outcome) {
+    private void finish(Attempt attempt, Optional<HandlerRun.Outcome> outcome) {
         synchronized (ledger) {
             attempt.run = Optional.empty();
-            outcome.ifPresentOrElse(done -> attempt.lease.finish(done, clock.now()), attempt.lease::giveUp);
+            outcome.map(attempt::recordOf)
+                    .ifPresentOrElse(done -> attempt.lease.finish(done, clock.now()), attempt.lease::giveUp);
         }
         wake();
     }

@@ -7,6 +7,8 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.job.JobEngine;
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.internal.runtime.ClientLog;
@@ -21,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -30,10 +31,8 @@ public final class RoomJobs implements JobEngine {
     /** The time between two looks for records that the bus has not delivered, and for jobs that have expired. */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
-    /** The lowest rate that a submission waits for. The job travels to the node, and back as its receipt. */
-    private static final int MIN_BYTES_PER_SECOND = 8_000;
-
     private final JobContext parts;
+    private final LeaseClock clock;
 
     @GuardedBy("itself")
     private final JobLedger ledger;
@@ -62,14 +61,14 @@ public final class RoomJobs implements JobEngine {
 
     public RoomJobs(JobContext parts) {
         this.parts = parts;
-        LedgerFeed feed = new LedgerFeed();
+        this.clock = new LeaseClock(parts.runtime(), this::wake);
         this.ledger = new JobLedger(parts.chain()::wasMember, this::ended);
         this.expiry = new ExpiryWatch(parts.subject(), parts.limits());
-        this.history = parts.follower().apply(feed);
+        this.history = parts.follower().apply(new LedgerFeed());
         this.records = new RecordStore(
                 history, parts.publisher(), parts.runtime(), parts.signer().random());
         this.results = new JobResults(ledger, records, parts.runtime(), this::wake);
-        this.workers = new JobWorkers(parts, feed, ledger, records, results);
+        this.workers = new JobWorkers(parts, clock, history, ledger, records, results);
     }
 
     @Override
@@ -118,24 +117,11 @@ public final class RoomJobs implements JobEngine {
         workers.wake();
     }
 
-    private final class LedgerFeed implements HistoryFollower.Reader, JobWorkers.LeaseClock {
-        private final long begunAt = parts.runtime().nanoTime();
-
-        @Override
-        public long now() {
-            return parts.runtime().nanoTime() - begunAt;
-        }
-
-        @Override
-        public OptionalLong listeningSince() {
-            OptionalLong since = history.liveSince();
-            return since.isPresent() ? OptionalLong.of(since.getAsLong() - begunAt) : since;
-        }
-
+    private final class LedgerFeed implements HistoryFollower.Reader {
         @Override
         public void read(List<DecodedMessage> messages) {
             synchronized (ledger) {
-                long now = now();
+                long now = clock.now();
                 hasRead |= !messages.isEmpty();
                 messages.forEach(message -> RecordStore.decode(message).ifPresent(one -> apply(message, one, now)));
                 expiry.count(messages);
@@ -198,15 +184,17 @@ public final class RoomJobs implements JobEngine {
         Optional<JobEntry.Key> key =
                 request.key().map(name -> new JobEntry.Key(parts.signer().endpoint(), request.service(), name));
         if (key.flatMap(this::submissionOf).isEmpty() && (key.isPresent() || !isCurrent())) {
-            history.awaitEnd(JobResults.PATIENCE);
+            history.awaitEnd(JobWaits.PATIENCE);
         }
         CompletableFuture<JobEntry> own = new CompletableFuture<>();
         Optional<CompletableFuture<JobEntry>> earlier = submitOnce(request, key, own);
         CompletableFuture<JobEntry> submission = earlier.orElse(own);
-        if (!parts.runtime().await(submission, JobResults.PATIENCE) && !awaitTransfer(submission, request)) {
+        int bytes = request.body().bytes().length;
+        if (!JobWaits.awaitWrite(
+                parts.runtime(), submission, bytes, () -> history.liveSince().isPresent())) {
             throw notConfirmed("no node has confirmed it, and this client goes on trying");
         }
-        return results.handleOf(JobResults.valueOf(submission), earlier.isPresent());
+        return results.handleOf(JobWaits.valueOf(submission), earlier.isPresent());
     }
 
     /** Refuses what the records of a history cannot express. */
@@ -223,17 +211,6 @@ public final class RoomJobs implements JobEngine {
         if (isUsed) {
             throw QueueLimits.needsQueue(feature);
         }
-    }
-
-    /** Waits for the further time that a job needs on a slow network, while the link lives. Returns whether it is decided. */
-    private boolean awaitTransfer(CompletableFuture<JobEntry> submission, JobRequest request) {
-        int seconds = request.body().bytes().length / MIN_BYTES_PER_SECOND;
-        for (int waited = 0; waited < seconds && history.liveSince().isPresent(); waited++) {
-            if (parts.runtime().await(submission, Duration.ofSeconds(1))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private boolean isCurrent() {
@@ -293,7 +270,7 @@ public final class RoomJobs implements JobEngine {
     @Override
     public Optional<JobHandle> find(String id) {
         if (!isCurrent() || findRead(id).isEmpty()) {
-            history.awaitEnd(JobResults.PATIENCE);
+            history.awaitEnd(JobWaits.PATIENCE);
         }
         return findRead(id).map(job -> results.handleOf(job, false));
     }
@@ -306,7 +283,7 @@ public final class RoomJobs implements JobEngine {
 
     @Override
     public List<JobInfo> list() {
-        history.awaitEnd(JobResults.PATIENCE);
+        history.awaitEnd(JobWaits.PATIENCE);
         synchronized (ledger) {
             return ledger.all().stream().map(JobEntry::info).toList();
         }
