@@ -135,13 +135,14 @@ paths:
           description: |
             The room id or the subject is in use, or the id was that of a deleted room: `room-exists`, `subject-taken`. The
             histories of all rooms would exceed their limit: `history-full`. Those of the caller, or its rooms, would: `user-limit`.
+            The room is a queue, and a node of the cluster is not known to support queues: `nodes-outdated`.
           content:
             application/problem+json:
               schema:
                 title: CreateRoomConflictProblem
                 allOf:
                   - $ref: "#/components/schemas/Problem"
-                  - properties: { code: { enum: [room-exists, subject-taken, history-full, user-limit] } }
+                  - properties: { code: { enum: [room-exists, subject-taken, history-full, user-limit, nodes-outdated] } }
         "413": { $ref: "#/components/responses/BodyTooLarge" }
         "415": { $ref: "#/components/responses/ContentCoded" }
         "421": { $ref: "#/components/responses/HostNotAllowed" }
@@ -1793,6 +1794,7 @@ components:
         member_count: { type: integer, minimum: 0 }
         members: { type: array, items: { $ref: "#/components/schemas/NamedMember" }, description: "The first eight, owners first." }
         history: { $ref: "#/components/schemas/HistoryOverview" }
+        queue: { type: boolean, x-api-level: 3, description: Whether the room is a queue. }
     NamedMember:
       type: object
       additionalProperties: false

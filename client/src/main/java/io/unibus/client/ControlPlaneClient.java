@@ -164,7 +164,17 @@ public final class ControlPlaneClient {
 
     /** Creates a room with the caller as owner. Fails with {@code subject-taken} or {@code room-exists}. */
     public Room createRoom(CreateRoomRequest request) {
-        return one(http.post("/rooms", JsonWriter.object(request::writeFields)), Room::fromJson);
+        try {
+            return one(http.post("/rooms", JsonWriter.object(request::writeFields)), Room::fromJson);
+        } catch (ProblemException e) {
+            if (e.detail().contains("unknown field policy.queue")) { // the words of 0.1 and 0.2.0
+                throw new ProblemException(
+                        409,
+                        "nodes-outdated",
+                        "The node does not support queues. Upgrade all nodes to unibus 0.3 or later.");
+            }
+            throw e;
+        }
     }
 
     /**

@@ -2,7 +2,10 @@ package io.unibus.node;
 
 import dagger.Module;
 import dagger.Provides;
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.node.audit.AuditLog;
+import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
@@ -12,6 +15,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.store.Store;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -33,7 +37,8 @@ final class ControlModule {
             DenialCounter denials,
             AuditLog auditLog,
             Consumer<Set<Endpoint>> hints,
-            RoomHistories histories) {
+            RoomHistories histories,
+            Optional<ClusterKeeper> cluster) {
         return new ControlPlane(
                 store,
                 clock,
@@ -45,7 +50,8 @@ final class ControlModule {
                 auditLog,
                 hints,
                 histories,
-                config.userLimits());
+                config.userLimits(),
+                () -> cluster.map(ClusterKeeper::recordGate).orElseGet(() -> RecordGate.standalone(RecordKind.KNOWN)));
     }
 
     @Provides

@@ -6,6 +6,7 @@ import io.unibus.protocol.Handle;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainHead;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 
@@ -289,6 +290,20 @@ public sealed interface Rejection {
         public String detail() {
             return "You have requested more changes within a minute than the node's --user-max-changes, which is "
                     + limit + "; nothing was written: try again in a minute.";
+        }
+    }
+
+    /** @param feature what waits for the nodes, such as {@code queues} */
+    record NodesOutdated(String feature, List<String> nodes) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.NODES_OUTDATED;
+        }
+
+        @Override
+        public String detail() {
+            return "These nodes are not known to support " + feature + ": " + String.join(", ", nodes)
+                    + ". Upgrade and start them, or remove them from the cluster.";
         }
     }
 

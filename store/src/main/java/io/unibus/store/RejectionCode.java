@@ -26,6 +26,7 @@ public enum RejectionCode {
     CHECKPOINT_NOT_FOUND("checkpoint-not-found", Kind.NOT_FOUND),
     CHECKPOINT_STALE("checkpoint-stale", Kind.CONFLICT),
     UPLOAD_DROPPED("upload-dropped", Kind.CONFLICT),
+    NODES_OUTDATED("nodes-outdated", Kind.CONFLICT),
     REKEY_REQUIRED("rekey-required", Kind.CONFLICT),
     ROOM_NOT_ENCRYPTED("room-not-encrypted", Kind.CONFLICT),
     LAST_OWNER("last-owner", Kind.CONFLICT),

@@ -532,6 +532,16 @@ public abstract class StoreContract {
     }
 
     @Test
+    void aQueueStaysAQueue() {
+        RoomPolicy policy = ENCRYPTED.withQueue(new HistoryPolicy(Duration.ofDays(7), 1L << 26));
+        RoomState created = done(store.createRoom(newRoom(ROOM, new Subject("jobs"), policy, ALICE, NOW)));
+        RoomState invited = commit(invitation(created, BOB, MemberRole.MEMBER, NOW));
+        assertThat(store.roomsWithHistory()).containsExactly(invited.room());
+        assertThat(store.findRoom(ROOM).orElseThrow().room().policy()).isEqualTo(policy);
+        assertThat(store.roomsOf(BOB)).extracting(MemberRoom::policy).containsExactly(policy);
+    }
+
+    @Test
     void historyOfARoomIsKept() {
         RoomPolicy policy = ENCRYPTED.withHistory(new HistoryPolicy(Duration.ofMinutes(90), 1L << 26));
         RoomState created = done(store.createRoom(newRoom(ROOM, new Subject("kept"), policy, ALICE, NOW)));

@@ -3,12 +3,16 @@ package io.unibus.bootstrap.health;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
+import io.nats.client.Subscription;
 import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +52,24 @@ public final class HeartbeatExchange implements AutoCloseable {
         Heartbeat first = own.get();
         this.table =
                 new HeartbeatTable(first.name(), first.instance(), first.version(), first.busAuth(), System::nanoTime);
+    }
+
+    /** Listens for three periods without sending, and returns the heartbeats that came. It is meant for commands. */
+    public static List<Heartbeat> overhear(Connection connection) throws InterruptedException {
+        List<Heartbeat> heard = new ArrayList<>();
+        Subscription subscription = connection.subscribe(SUBJECT + "*");
+        try {
+            long left = TimeUnit.MILLISECONDS.toNanos(3 * PERIOD_MILLIS);
+            for (long end = System.nanoTime() + left; left > 0; left = end - System.nanoTime()) {
+                Optional.ofNullable(
+                                subscription.nextMessage(Duration.ofNanos(left).plusMillis(1)))
+                        .flatMap(message -> Heartbeat.parse(message.getData()))
+                        .ifPresent(heard::add);
+            }
+        } finally {
+            subscription.unsubscribe();
+        }
+        return heard;
     }
 
     public void start() {

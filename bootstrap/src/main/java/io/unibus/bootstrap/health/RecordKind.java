@@ -16,8 +16,11 @@ public record RecordKind(String name, int level) {
     /** The streams of histories on subjects to which the servers of 0.1 pass no messages. */
     public static final RecordKind ONE_WAY_HISTORIES = new RecordKind("protected histories", 2);
 
+    /** The rooms that are queues, with their links and streams. */
+    public static final RecordKind QUEUES = new RecordKind("queues", 3);
+
     /** All kinds above the first level that this release reads. */
-    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES);
+    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES, QUEUES);
 
     /** Returns the record level of a node that reads the given kinds. */
     public static int levelOf(List<RecordKind> kinds) {

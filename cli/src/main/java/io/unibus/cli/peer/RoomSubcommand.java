@@ -43,7 +43,7 @@ abstract class RoomSubcommand extends PeerCommand {
     }
 
     final void print(Room room) {
-        print(room, RoomUsage.NONE);
+        print(room, RoomUsage.none(room.policy()));
     }
 
     final void print(Room room, RoomUsage usage) {

@@ -18,40 +18,45 @@ import java.util.stream.Stream;
 
 /**
  * The usage of the histories of some rooms, for their table and their JSON. A table has its columns only if one of the
- * rooms has a history, with {@code ?} for what the node does not know yet, or is too old to tell.
+ * rooms has a history, with {@code ?} for what the node does not know yet, or is too old to tell. It has the column
+ * {@code KIND} only if one of the rooms is a queue.
  */
 final class RoomUsage {
-    /** Adds nothing. */
-    static final RoomUsage NONE = new RoomUsage(false, Map.of());
-
     private static final String FIELD = "history_usage";
     private static final String UNITS = "KMGT";
 
     private final boolean hasColumns;
+    private final boolean hasKinds;
     private final Map<String, JsonObject> byRoom;
 
-    private RoomUsage(boolean hasColumns, Map<String, JsonObject> byRoom) {
+    private RoomUsage(boolean hasColumns, List<RoomPolicy> policies, Map<String, JsonObject> byRoom) {
+        this.hasKinds = policies.stream().anyMatch(RoomPolicy::isQueue);
         this.hasColumns = hasColumns;
         this.byRoom = byRoom;
     }
 
+    /** Returns no usage, and asks for none. */
+    static RoomUsage none(RoomPolicy policy) {
+        return new RoomUsage(false, List.of(policy), Map.of());
+    }
+
     /** Asks for the usage of one room, if it has a history. */
     static RoomUsage ofRoom(ControlPlaneClient client, RoomId room, RoomPolicy policy) {
-        return ask(client, "/rooms/" + room, Stream.of(policy), json -> List.of(JsonObject.parseAnswer(json)));
+        return ask(client, "/rooms/" + room, List.of(policy), json -> List.of(JsonObject.parseAnswer(json)));
     }
 
     /** Asks for the usage of the rooms of the list at a path, if one of their policies has a history. */
     static RoomUsage ofList(ControlPlaneClient client, String path, Stream<RoomPolicy> policies) {
-        return ask(client, path, policies, JsonObject::parseArray);
+        return ask(client, path, policies.toList(), JsonObject::parseArray);
     }
 
     private static RoomUsage ask(
             ControlPlaneClient client,
             String path,
-            Stream<RoomPolicy> policies,
+            List<RoomPolicy> policies,
             Function<byte[], List<JsonObject>> parser) {
-        if (policies.allMatch(policy -> policy.history().isEmpty())) {
-            return NONE;
+        if (policies.stream().allMatch(policy -> policy.history().isEmpty())) {
+            return new RoomUsage(false, policies, Map.of());
         }
         byte[] answer;
         try {
@@ -60,19 +65,20 @@ final class RoomUsage {
             if (e.status() != HttpURLConnection.HTTP_UNAVAILABLE) {
                 throw e;
             }
-            return new RoomUsage(true, Map.of()); // the rooms are known, and worth showing
+            return new RoomUsage(true, policies, Map.of()); // the rooms are known, and worth showing
         }
         Map<String, JsonObject> byRoom = new HashMap<>();
         for (JsonObject room : parser.apply(answer)) {
             room.object(FIELD).ifPresent(usage -> byRoom.put(room.requiredString("room_id"), usage));
         }
-        return new RoomUsage(true, byRoom);
+        return new RoomUsage(true, policies, byRoom);
     }
 
     /** Returns the headings of a table of rooms, followed by those of the usage. */
     String[] headings(String... first) {
         Stream<String> own = hasColumns ? Stream.of("HISTORY", "MESSAGES", "REPLICAS") : Stream.empty();
-        return Stream.concat(Stream.of(first), own).toArray(String[]::new);
+        Stream<String> kind = hasKinds ? Stream.of("KIND") : Stream.empty();
+        return Stream.concat(Stream.of(first), Stream.concat(own, kind)).toArray(String[]::new);
     }
 
     /** Returns the cells of a room, followed by those of its usage. */
@@ -80,7 +86,9 @@ final class RoomUsage {
         List<String> own = hasColumns
                 ? policy.history().map(limits -> cellsOf(room, limits)).orElse(List.of("-", "-", "-"))
                 : List.of();
-        return Stream.concat(Stream.of(first), own.stream()).toArray();
+        Stream<String> kind = hasKinds ? Stream.of(policy.isQueue() ? "queue" : "room") : Stream.empty();
+        return Stream.concat(Stream.of(first), Stream.concat(own.stream(), kind))
+                .toArray();
     }
 
     private List<String> cellsOf(RoomId room, HistoryPolicy limits) {

@@ -1,5 +1,6 @@
 package io.unibus.node.control;
 
+import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.node.audit.AskedChange;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
@@ -74,6 +75,7 @@ public final class ControlPlane {
     private final Consumer<Set<Endpoint>> hints;
     private final RoomHistories histories;
     private final RoomQuota roomQuota;
+    private final QueueGate queueGate;
 
     /** The audit and the quota of callers, which cover their invitations too. */
     final ChangeAudit audit;
@@ -96,7 +98,9 @@ public final class ControlPlane {
             AuditLog auditLog,
             Consumer<Set<Endpoint>> hints,
             RoomHistories histories,
-            UserLimits limits) {
+            UserLimits limits,
+            Supplier<RecordGate> recordGate) {
+        this.queueGate = new QueueGate(store, recordGate);
         this.roomQuota = new RoomQuota(limits, store, mode, histories::budgetedBytes);
         this.changeQuota = new ChangeQuota(limits.changes(), store, nanoTime);
         this.hints = hints;
@@ -157,6 +161,7 @@ public final class ControlPlane {
                                         caller,
                                         () -> NewRoom.decide(request, id, caller.endpoint(), now())
                                                 .flatMap(created -> links.create(created, request.link())))
+                                .flatMap(queueGate::admit)
                                 .flatMap(created -> roomQuota.createWithin(
                                         caller, created.room(), () -> commitCreation(caller, created))))
                 .map(created -> {

@@ -1,5 +1,6 @@
 package io.unibus.node.overview;
 
+import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.JsonWriter;
@@ -62,6 +63,7 @@ public final class StoreOverview {
         json.field("room_id", room.roomId().value());
         json.field("subject", room.subject().value());
         json.field("encrypted", room.policy().encrypted());
+        json.since(ApiLevel.V3, later -> later.field("queue", room.policy().isQueue()));
         json.field("epoch", room.epoch().number());
         json.field("rekey_required", room.rekeyRequired());
         json.field("created_at", room.createdAt());

@@ -88,6 +88,9 @@ public final class SnapshotStores {
     public static Comparison importInto(
             Connection connection, SnapshotSource source, ProgressListener progress, Runnable first) {
         requireBuckets(connection).requireWritable();
+        if (source.hasQueues()) {
+            QueueSupport.require(connection);
+        }
         try (KvSnapshotTarget buckets = ofCluster(connection)) {
             return buckets.importFrom(source, progress, first);
         }

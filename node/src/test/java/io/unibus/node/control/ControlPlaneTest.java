@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.client.Identity;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
@@ -106,7 +108,8 @@ class ControlPlaneTest {
                 auditLog(),
                 hinted::add,
                 TestHistories.of(store),
-                UserLimits.NONE);
+                UserLimits.NONE,
+                () -> RecordGate.standalone(RecordKind.KNOWN));
     }
 
     @BeforeEach

@@ -3,6 +3,8 @@ package io.unibus.node.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.client.Identity;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
@@ -88,7 +90,8 @@ class LinkCheckTest {
                 AuditLog.ofNode(dataDir, "one", () -> NOW),
                 endpoints -> {},
                 TestHistories.of(store),
-                UserLimits.NONE);
+                UserLimits.NONE,
+                () -> RecordGate.standalone(RecordKind.KNOWN));
     }
 
     @Test

@@ -33,6 +33,7 @@ public final class SignedRoom {
     private static final Instant TIME = Instant.parse("2026-11-21T08:50:00.123Z");
 
     private final SecureRandom random = new SecureRandom();
+    private final byte[] firstKey = roomKey();
     private final Identity creator;
     private final Subject subject;
     private final SealedKey key;
@@ -62,7 +63,7 @@ public final class SignedRoom {
         this.subject = chosen.orElseGet(() -> Subject.defaultFor(room));
         this.key = key;
         this.policy = policy;
-        LinkDraft first = LinkDraft.create(creator.endpoint(), nonce, policy, subject, roomKey())
+        LinkDraft first = LinkDraft.create(creator.endpoint(), nonce, policy, subject, firstKey)
                 .add(creator.endpoint(), MemberRole.OWNER)
                 .keys(Map.of(creator.endpoint(), key));
         this.state = sign(first, creator);
@@ -118,8 +119,12 @@ public final class SignedRoom {
     }
 
     public RekeyRequest rekey(Identity author, Map<Endpoint, SealedKey> keys, Collection<Endpoint> remove) {
-        LinkDraft draft =
-                LinkDraft.follow(state, author.endpoint()).rekey(roomKey()).keys(keys);
+        LinkDraft draft = LinkDraft.follow(state, author.endpoint()).keys(keys);
+        if (policy.isQueue()) {
+            draft.rekeyQueue(firstKey, firstKey); // a node cannot tell that the key stays the same
+        } else {
+            draft.rekey(roomKey());
+        }
         remove.forEach(draft::remove);
         Epoch next = state.epoch().next();
         return new RekeyRequest(

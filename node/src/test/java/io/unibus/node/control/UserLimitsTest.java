@@ -2,6 +2,8 @@ package io.unibus.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.client.Identity;
 import io.unibus.node.audit.AuditLog;
 import io.unibus.node.config.BusAuth;
@@ -192,7 +194,8 @@ class UserLimitsTest {
                 AuditLog.ofNode(dataDir, "one", () -> Instant.EPOCH),
                 endpoints -> {},
                 TestHistories.of(store),
-                limits);
+                limits,
+                () -> RecordGate.standalone(RecordKind.KNOWN));
     }
 
     private Identity user(String handle, UserRole role) {

@@ -203,7 +203,8 @@ final class AnswerFieldsIT {
 
         void rooms(Endpoint guest) {
             Identity admin = identityOf(ADMIN);
-            SignedRoom room = new SignedRoom(admin, KEY, POLICY);
+            SignedRoom room =
+                    new SignedRoom(admin, KEY, POLICY.withQueue(POLICY.history().orElseThrow()));
             RoomId id = room.id();
             call(201, "POST /rooms", text(room.creation()::writeFields));
             call(

@@ -1,5 +1,7 @@
 package io.unibus.node.http;
 
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.activity.ActivityRecorder;
@@ -111,7 +113,8 @@ public final class ServerParts {
                 auditLog,
                 endpoints -> {},
                 TestHistories.of(store),
-                UserLimits.NONE);
+                UserLimits.NONE,
+                () -> RecordGate.standalone(RecordKind.KNOWN));
         NodeTls tls = new NodeTls(config, clock);
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
         HistoryCensus census = new HistoryCensus(config, bus, Optional.empty(), clock);

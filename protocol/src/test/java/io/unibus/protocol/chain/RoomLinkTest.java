@@ -141,7 +141,7 @@ final class RoomLinkTest {
 
     @Test
     void policyOfANewerVersionIsNamed() {
-        assertMalformed(withField(POLICY, field -> new byte[] {3}), "policy is not known");
+        assertMalformed(withField(POLICY, field -> new byte[] {4}), "policy is not known");
         assertMalformed(withField(POLICY, field -> new byte[] {1, 0}), "policy has 2 bytes");
     }
 

@@ -85,7 +85,10 @@ public record SnapshotManifest(Map<SnapshotSection, Part> sections) {
                 json.object(FIELD).orElseThrow(() -> new MalformedException("manifest", "it has no field " + FIELD));
         Map<SnapshotSection, Part> sections = new EnumMap<>(SnapshotSection.class);
         for (SnapshotSection section : SnapshotSection.values()) {
-            if (!section.isIn(version)) {
+            boolean isLeftOut = version > SnapshotWriter.VERSION_WITHOUT_QUEUES
+                    && section == SnapshotSection.INVITATIONS
+                    && fields.object(section.toString()).isEmpty();
+            if (!section.isIn(version) || isLeftOut) {
                 sections.put(section, Part.EMPTY);
                 continue;
             }

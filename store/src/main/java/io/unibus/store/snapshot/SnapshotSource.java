@@ -18,6 +18,18 @@ public interface SnapshotSource extends AutoCloseable {
         return from(SnapshotSection.USERS);
     }
 
+    /** Returns whether any room is a queue. */
+    default boolean hasQueues() {
+        try (SnapshotCursor records = from(SnapshotSection.ROOMS)) {
+            while (records.next().orElse(null) instanceof SnapshotRecord.OfRoom record) {
+                if (record.room().policy().isQueue()) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
+
     @Override
     void close();
 }

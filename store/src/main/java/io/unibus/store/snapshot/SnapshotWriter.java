@@ -11,10 +11,14 @@ import java.util.List;
  */
 final class SnapshotWriter {
     /**
-     * The version of the file format. Readers refuse newer versions. Version 4 has no invitations; version 3 also has no histories; version 2 also has no
-     * deleted rooms; version 1 also has no links and no heads of chains.
+     * The version of the file format. Readers refuse newer versions. Version 5 has no queues; version 4 also has no
+     * invitations; version 3 also has no histories; version 2 also has no deleted rooms; version 1 also has no links and no
+     * heads of chains.
      */
-    static final int VERSION = 5;
+    static final int VERSION = 6;
+
+    /** The version of a snapshot with invitations and without queues, which unibus 0.2.0 reads too. */
+    static final int VERSION_WITHOUT_QUEUES = 5;
 
     /** The version of a snapshot with histories and without invitations. */
     static final int VERSION_WITHOUT_INVITATIONS = 4;
@@ -48,9 +52,12 @@ final class SnapshotWriter {
     }
 
     private static int earliestVersionFor(SnapshotSource source, HistorySource histories) {
+        if (source.hasQueues()) {
+            return VERSION;
+        }
         try (SnapshotCursor invitations = source.from(SnapshotSection.INVITATIONS)) {
             if (invitations.next().isPresent()) {
-                return VERSION;
+                return VERSION_WITHOUT_QUEUES;
             }
         }
         return histories.histories().isEmpty() && histories.failures().isEmpty()

@@ -12,8 +12,11 @@ import static io.unibus.store.StoreFixtures.rekey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
@@ -79,6 +82,20 @@ final class SnapshotTest {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file("snapshot"))))
                 .isEqualTo("rw-------");
         assertThat(names()).containsExactlyInAnyOrder("snapshot", "source.db");
+    }
+
+    @Test
+    void aQueueNeedsTheSixthVersion() throws IOException {
+        RoomPolicy queue = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofDays(7), 1L << 26));
+        try (SqliteStore store = SqliteStore.open(file("source.db"), PATIENT)) {
+            done(store.createRoom(StoreFixtures.newRoom(
+                    new RoomId("jobs"), new Subject("jobs"), queue, endpoint(1), StoreFixtures.NOW)));
+        }
+        export("source.db", "snapshot");
+        assertThat(Files.readAllLines(file("snapshot"))).startsWith("{\"unibus_snapshot\":6}");
+        importInto("copy.db", "snapshot");
+        export("copy.db", "again");
+        assertThat(file("again")).hasSameBinaryContentAs(file("snapshot"));
     }
 
     @Test
@@ -250,8 +267,8 @@ final class SnapshotTest {
                 lines -> lines.set(1, lines.get(1).replaceAll("2026-11-21T", "+999999999-11-21T")),
                 "field user.created_at must be a time like");
         assertEdited(
-                lines -> lines.set(0, "{\"unibus_snapshot\":6}"),
-                "line 1: the snapshot has version 6, but this unibus can read versions 1 to 5");
+                lines -> lines.set(0, "{\"unibus_snapshot\":7}"),
+                "line 1: the snapshot has version 7, but this unibus can read versions 1 to 6");
         assertEdited(lines -> lines.set(0, "{\"unibus_snapshot\":0}"), "line 1: the snapshot has version 0");
         assertEdited(lines -> lines.set(0, "{\"what\":1}"), "line 1: the file is not a snapshot of unibus");
         assertEdited(lines -> lines.add("{}"), "line 25: there is more after the manifest");

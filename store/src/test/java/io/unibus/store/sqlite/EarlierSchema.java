@@ -20,6 +20,7 @@ final class EarlierSchema {
     static void takeBackToTheSecond(Path file) throws SQLException {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
                 Statement statement = connection.createStatement()) {
+            statement.execute("ALTER TABLE rooms DROP COLUMN queue");
             statement.execute("DROP TABLE invitations");
             statement.execute("DROP TABLE deleted_rooms");
             statement.execute("DROP TABLE links"); // and its trigger

@@ -9,6 +9,7 @@ import io.unibus.node.history.HistoryImport;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.HistorySnapshot;
+import io.unibus.node.snapshot.QueueSupport;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
@@ -37,6 +38,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     private Optional<HistoryAccount> target = Optional.empty();
     private Optional<HistoryImport> copying = Optional.empty();
     private MessageReport report = MessageReport.NONE;
+    private boolean supportsQueues;
 
     private BusMigration(
             Path database,
@@ -76,15 +78,25 @@ final class BusMigration implements MessageMigration, AutoCloseable {
 
     @Override
     public void check(SnapshotSource rooms) {
+        requireQueueSupport(rooms);
         requireNoMessageIsLost(rooms);
         transfer(rooms, "would be copied", HistoryImport::check);
     }
 
     @Override
     public void copy(SnapshotSource rooms) {
+        requireQueueSupport(rooms);
         requireNoMessageIsLost(rooms);
         if (!leavesHistories) {
             transfer(rooms, "copied and compared", HistoryImport::copy);
+        }
+    }
+
+    /** Checks the nodes only once, so that the check does not lengthen the pause of the peers. */
+    private void requireQueueSupport(SnapshotSource rooms) {
+        if (!supportsQueues && rooms.hasQueues()) {
+            QueueSupport.require(cluster.connection());
+            supportsQueues = true;
         }
     }
 

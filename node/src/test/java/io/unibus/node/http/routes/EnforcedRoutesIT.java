@@ -2,6 +2,8 @@ package io.unibus.node.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.client.Identity;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.audit.AuditLog;
@@ -95,7 +97,8 @@ final class EnforcedRoutesIT {
                 AuditLog.ofNode(dataDir, "setup", Clock.systemUTC()),
                 endpoints -> {},
                 TestHistories.of(store),
-                UserLimits.NONE);
+                UserLimits.NONE,
+                () -> RecordGate.standalone(RecordKind.KNOWN));
         parts = partsIn("one", NAME);
         parts.bus.start();
         server = serve(parts);

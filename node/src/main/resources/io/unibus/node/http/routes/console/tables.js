@@ -54,7 +54,8 @@ const PEERS = {
 /** @typedef {{messages: number, bytes: number, replicas: number, current_replicas: number}} Usage */
 /**
  * @typedef {{room_id: string, subject: string, encrypted: boolean, epoch: number, rekey_required: boolean, member_count: number,
- *   members: {endpoint: string, handle?: string}[], history?: {max_age: string, max_bytes: number, usage?: Usage}}} Room
+ *   members: {endpoint: string, handle?: string}[], queue?: boolean,
+ *   history?: {max_age: string, max_bytes: number, usage?: Usage}}} Room
  */
 
 /** @type {Table<{rooms: Room[], waiting_for_rekey: number}>} */
@@ -95,18 +96,19 @@ function encryption({ rekey_required: waits, encrypted, epoch }) {
 }
 
 /** @param {Room} room */
-function history({ history }) {
+function history({ history, queue }) {
   if (!history) {
     return quiet('none');
   }
   const { usage, max_bytes: limit, max_age: age } = history;
+  const kind = queue ? 'a queue' : `kept for ${age}`;
   return usage
     ? [
         `${size(usage.bytes)} of ${size(limit)}`,
         meter(usage.bytes, limit),
-        html('small', {}, `${counted(usage.messages, 'message')}, kept for ${age}`),
+        html('small', {}, queue ? kind : `${counted(usage.messages, 'message')}, ${kind}`),
       ]
-    : [`up to ${size(limit)}`, html('small', {}, `kept for ${age}`)];
+    : [`up to ${size(limit)}`, html('small', {}, kind)];
 }
 
 /** @param {Usage} usage */

@@ -1,0 +1,40 @@
+package io.unibus.node.snapshot;
+
+import io.nats.client.Connection;
+import io.unibus.bootstrap.health.Heartbeat;
+import io.unibus.bootstrap.health.HeartbeatExchange;
+import io.unibus.bootstrap.health.RecordKind;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import java.util.List;
+
+/** Keeps commands from writing queues into a cluster whose nodes cannot read them. */
+public final class QueueSupport {
+    private QueueSupport() {}
+
+    /**
+     * Requires that all running nodes support queues. The check takes three seconds.
+     *
+     * @param cluster a connection to the account of the buckets
+     * @throws FatalException when a node does not
+     */
+    public static void require(Connection cluster) {
+        try {
+            List<String> behind = HeartbeatExchange.overhear(cluster).stream()
+                    .filter(node -> node.recordLevel() < RecordKind.QUEUES.level())
+                    .map(Heartbeat::name)
+                    .distinct()
+                    .sorted()
+                    .toList();
+            if (!behind.isEmpty()) {
+                throw new FatalException(
+                        ExitCode.CONFIGURATION,
+                        "the data has queues, which these nodes do not support: " + String.join(", ", behind)
+                                + ". Nothing was written. To do: upgrade them, and run the same command again");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new FatalException(ExitCode.TRY_AGAIN, "interrupted while listening for the nodes of the cluster", e);
+        }
+    }
+}
