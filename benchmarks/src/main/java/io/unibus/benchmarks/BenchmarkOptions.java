@@ -1,6 +1,7 @@
 package io.unibus.benchmarks;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
  * @param warmUp the seconds of writes for each node before the part {@code writes} measures; a gateway gets four times as many
  * @param connections the numbers of connections of the loads, one after the other
  * @param memberships the size of the largest store of the part {@code growth}
- * @param records the number of records of the part {@code migration}
+ * @param records the number of records of the part {@code migration}, and of jobs of {@code job-size}; a backlog has a tenth
  * @param isJson whether the result is JSON
  */
 record BenchmarkOptions(
@@ -49,6 +50,7 @@ record BenchmarkOptions(
             switch (argument) {
                 case "--quick" -> {}
                 case "all" -> parts.addAll(List.of(BenchmarkPart.values()));
+                case "jobs" -> parts.addAll(EnumSet.range(BenchmarkPart.JOB_RATES, BenchmarkPart.JOB_CLUSTER));
                 case "--json" -> isJson = true;
                 case "--rounds" -> rounds = number(arguments, ++i);
                 case "--seconds" -> seconds = number(arguments, ++i);

@@ -19,7 +19,11 @@ enum BenchmarkPart {
     CALLS,
     WEBSOCKET,
     HISTORY,
-    GATEWAY;
+    GATEWAY,
+    JOB_RATES,
+    JOB_BACKLOG,
+    JOB_SIZE,
+    JOB_CLUSTER;
 
     static Optional<BenchmarkPart> find(String label) {
         return Stream.of(values()).filter(part -> part.label().equals(label)).findFirst();
@@ -27,7 +31,7 @@ enum BenchmarkPart {
 
     /** Returns the name on the command line. */
     String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** Returns whether the part runs when none is named. */
@@ -51,6 +55,10 @@ enum BenchmarkPart {
             case WEBSOCKET -> new WebSocketBenchmark(run).run();
             case HISTORY -> new HistoryBenchmark(run).run();
             case GATEWAY -> new GatewayBenchmark(run).run();
+            case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
+            case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();
+            case JOB_SIZE -> new JobSizeBenchmark(run).run();
+            case JOB_CLUSTER -> new JobSpeedBenchmark(run).measureCluster();
         }
     }
 }

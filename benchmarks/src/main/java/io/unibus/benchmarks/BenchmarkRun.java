@@ -1,7 +1,9 @@
 package io.unibus.benchmarks;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /**
  * One benchmark of a run, with what it needs.
@@ -17,6 +19,17 @@ record BenchmarkRun(
     /** Tells on standard error what is done now. */
     void say(String what) {
         System.err.println("bench: " + part.label() + ": " + what);
+    }
+
+    /** Returns whether a program is on the {@code PATH}. */
+    static boolean isInstalled(String program) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+                .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
+    }
+
+    /** Returns the path of a script in {@code src/main/probes}. */
+    String probe(String name) {
+        return root.resolve("benchmarks/src/main/probes").resolve(name).toString();
     }
 
     /** Starts a node on an empty store, and returns when it is ready. */

@@ -7,7 +7,6 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.job.JobQueue;
 import io.unibus.protocol.frame.MessageType;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -16,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -28,7 +26,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Measures calls in turns with bare requests of jnats on the same servers, and jobs, and what idle presence costs. */
+/** Measures calls in turns with bare requests of jnats on the same servers, and what idle presence costs. */
 final class CallBenchmark {
     private static final String BARE = "bare jnats";
     private static final int BYTES = 1_024;
@@ -36,7 +34,6 @@ final class CallBenchmark {
     private static final int MOST_REQUESTS = 1_000_000;
     private static final int TURNS = 5;
     private static final Duration WARM_UP = Duration.ofSeconds(8);
-    private static final int JOBS = 1_000;
     private static final int INSTANCES = 100;
     /** Two announcements of each instance. */
     private static final Duration IDLE_TIME = Duration.ofSeconds(40);
@@ -71,7 +68,6 @@ final class CallBenchmark {
         try (NodeUnderTest node = run.startNode("node")) {
             try (CallPeers peers = new CallPeers(node.url(), node.url())) {
                 measureRequests("one node", peers, WARM_UP);
-                measureJobs(peers);
             }
             BodyBenchmark.measure(run, node.url());
             measureIdlePresence(node.url());
@@ -178,30 +174,6 @@ final class CallBenchmark {
         if (!places.tryAcquire(count, MessagePath.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
             throw new TimeoutException("no answer");
         }
-    }
-
-    /** Measures one submitter and one worker, with jobs that do nothing. */
-    private void measureJobs(CallPeers peers) throws Exception {
-        BusRoom room = peers.callerClient.createRoom(Optional.empty(), ClientProbe.KEPT);
-        room.invite(peers.workerClient.endpoint());
-        peers.workerClient
-                .room(room.id())
-                .jobs()
-                .work(ServiceOffer.named("echo").concurrency(IN_FLIGHT), job -> job.reply(job.text()));
-        JobQueue queue = room.jobs();
-        Callable<Double> perSecond = () -> {
-            long begin = System.nanoTime();
-            Stream.generate(() -> queue.submit("echo", "job"))
-                    .limit(JOBS)
-                    .toList()
-                    .forEach(job -> job.await(MessagePath.LIMIT));
-            return JOBS * 1e9 / (System.nanoTime() - begin);
-        };
-        var unused = perSecond.call();
-        run.eachRound(
-                "jobs",
-                round -> run.report()
-                        .add("jobs, submitted one after another", MeasureUnit.PER_SECOND, perSecond.call()));
     }
 
     /** Measures the processor time of this process, which has all instances and does nothing else. */

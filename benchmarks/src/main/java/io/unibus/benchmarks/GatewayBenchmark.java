@@ -113,8 +113,7 @@ final class GatewayBenchmark {
     }
 
     private LineProcess load(Library library, Path profile, String room) throws IOException {
-        Path probe = run.root().resolve("benchmarks/src/main/probes").resolve(library.probe);
-        return LineProcess.start(run, profile, library.interpreter, probe.toString(), room);
+        return LineProcess.start(run, profile, library.interpreter, run.probe(library.probe), room);
     }
 
     /** Lets a probe connect, and returns the milliseconds until its message has arrived. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -41,10 +42,16 @@ final class LineProcess implements AutoCloseable {
     }
 
     static LineProcess start(BenchmarkRun run, Path profile, String... words) throws IOException {
-        ChildProcess child = ChildProcess.start(command(run, profile, words));
         BenchmarkOptions options = run.options();
         long limit = SPARE_SECONDS + 2L * options.warmUp() + 4L * options.rounds() * options.seconds();
-        CompletableFuture.delayedExecutor(limit, TimeUnit.SECONDS).execute(child.process()::destroyForcibly);
+        return start(command(run, profile, words), Duration.ofSeconds(limit));
+    }
+
+    /** Starts a process that is killed after a time. */
+    static LineProcess start(ProcessBuilder command, Duration limit) throws IOException {
+        ChildProcess child = ChildProcess.start(command);
+        CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
+                .execute(child.process()::destroyForcibly);
         return new LineProcess(child);
     }
 

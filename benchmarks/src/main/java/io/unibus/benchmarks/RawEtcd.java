@@ -1,6 +1,5 @@
 package io.unibus.benchmarks;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -10,12 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The baseline for a replicated store over HTTP: etcd with its JSON gateway, if it is installed. */
 final class RawEtcd implements AutoCloseable {
@@ -41,7 +38,7 @@ final class RawEtcd implements AutoCloseable {
 
     /** Starts a number of members with empty stores, and returns when all answer; nothing if etcd is not installed. */
     static Optional<RawEtcd> start(int count, Path directory) throws IOException, InterruptedException {
-        if (!isInstalled()) {
+        if (!BenchmarkRun.isInstalled("etcd")) {
             return Optional.empty();
         }
         RawEtcd etcd = new RawEtcd(directory);
@@ -64,11 +61,6 @@ final class RawEtcd implements AutoCloseable {
     /** Returns a measurement, or nothing if etcd is not installed. */
     static OptionalDouble measure(Optional<RawEtcd> etcd, Measurement measurement) throws Exception {
         return etcd.isPresent() ? OptionalDouble.of(measurement.on(etcd.get())) : OptionalDouble.empty();
-    }
-
-    private static boolean isInstalled() {
-        return Stream.of(Objects.requireNonNullElse(System.getenv("PATH"), "").split(File.pathSeparator, -1))
-                .anyMatch(directory -> Files.isExecutable(Path.of(directory, "etcd")));
     }
 
     private ChildProcess launch(int member, int count, Path directory) throws IOException {

@@ -48,6 +48,13 @@ final class BenchmarkOptionsTest {
     }
 
     @Test
+    void jobsStandsForItsFourParts() {
+        assertThat(BenchmarkOptions.parse(List.of("jobs", "job-size")).parts())
+                .extracting(BenchmarkPart::label)
+                .containsExactly("job-rates", "job-backlog", "job-size", "job-cluster");
+    }
+
+    @Test
     void helpDescribesEveryPart() throws IOException {
         String launcher = Files.readString(Path.of("../bin/bench"));
 

@@ -1,0 +1,66 @@
+package io.unibus.benchmarks;
+
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.frame.MessageType;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+
+/**
+ * The jobs of the library, in a queue or in a room with history.
+ *
+ * @param submitters the threads that wait for submissions
+ */
+record LibraryJobs(JobQueue jobs, Executor submitters) implements JobBackend {
+    static final String SERVICE = "nothing";
+
+    private static JobRequest request(byte[] content) {
+        return JobRequest.to(SERVICE).bytes(MessageType.BYTES, content);
+    }
+
+    private CompletableFuture<JobHandle> submit(byte[] content) {
+        return CompletableFuture.supplyAsync(() -> jobs.submit(request(content)), submitters);
+    }
+
+    @Override
+    public CompletableFuture<?> run(byte[] content) {
+        return submit(content).thenCompose(JobHandle::result);
+    }
+
+    @Override
+    public void fill(int count, byte[] content) {
+        if (jobs.isQueue()) {
+            jobs.submitAll(Collections.nCopies(count, request(content)));
+        } else { // there, only concurrent submissions share frames
+            Stream.generate(() -> submit(content)).limit(count).toList().forEach(CompletableFuture::join);
+        }
+    }
+
+    @Override
+    public void awaitOpen(int count) {
+        long open = jobs.list().stream()
+                .filter(job -> job.state() == JobInfo.State.WAITING)
+                .count();
+        if (open != count) {
+            throw new IllegalStateException(open + " jobs wait, not " + count);
+        }
+    }
+
+    @Override
+    public AutoCloseable work(int slots, int index, int workers, Runnable handler) {
+        ServiceHandle service = jobs.work(ServiceOffer.named(SERVICE).concurrency(slots), job -> handler.run());
+        return () -> {
+            service.close();
+            if (!service.awaitIdle(MessagePath.LIMIT)) {
+                throw new TimeoutException("the worker does not become idle");
+            }
+        };
+    }
+}

@@ -1,0 +1,63 @@
+package io.unibus.benchmarks;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** BullMQ on a {@code redis-server} that syncs each write, if both are installed. The creator closes it, after its probes. */
+final class RawBullMq implements AutoCloseable {
+    private final Optional<ChildProcess> redis;
+    private final List<String> probe;
+
+    private RawBullMq(Optional<ChildProcess> redis, List<String> probe) {
+        this.redis = redis;
+        this.probe = probe;
+    }
+
+    static RawBullMq start(BenchmarkRun run) throws IOException {
+        String prefix = System.getenv("BULLMQ_PREFIX");
+        if (prefix == null || !BenchmarkRun.isInstalled("redis-server") || !BenchmarkRun.isInstalled("node")) {
+            run.say("BullMQ is left out: it needs redis-server, node and BULLMQ_PREFIX; see bin/bench --help");
+            return new RawBullMq(Optional.empty(), List.of());
+        }
+        if (!Files.isDirectory(Path.of(prefix, "node_modules/bullmq"))) {
+            throw new IOException(
+                    "BULLMQ_PREFIX has no BullMQ: run npm install --prefix " + prefix + " bullmq ioredis");
+        }
+        Path directory = run.scratch().child("redis");
+        String port;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) { // Redis cannot choose one
+            port = String.valueOf(free.getLocalPort());
+        }
+        ChildProcess redis = ChildProcess.start(new ProcessBuilder(
+                        "redis-server",
+                        "--bind",
+                        "127.0.0.1",
+                        "--port",
+                        port,
+                        "--appendonly",
+                        "yes",
+                        "--appendfsync",
+                        "always",
+                        "--save",
+                        "")
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile()));
+        return new RawBullMq(Optional.of(redis), List.of("node", run.probe("bullmq.mjs"), prefix, port));
+    }
+
+    /** Starts that many probes, which connect as soon as the server listens. Returns empty if BullMQ is not installed. */
+    Optional<List<LineProcess>> startProbes(JobSetup setup, int count) throws IOException {
+        return redis.isEmpty() ? Optional.empty() : Optional.of(setup.start(count, probe.toArray(String[]::new)));
+    }
+
+    @Override
+    public void close() {
+        redis.ifPresent(ChildProcess::close);
+    }
+}

@@ -1,0 +1,61 @@
+// Submits jobs to BullMQ, or works on them. JobProbe describes its input and output.
+// Its arguments are the npm prefix that has BullMQ, and the port of Redis.
+import { randomUUID } from 'node:crypto';
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+
+const [prefix, port] = process.argv.slice(2);
+const { Queue, QueueEvents, Worker } = createRequire(resolve(prefix, 'package.json'))('bullmq');
+const connection = { host: '127.0.0.1', port: Number(port) };
+const CONTENT = 'x'.repeat(1024);
+
+/**
+ * Returns the results a second. It follows the events itself, since `waitUntilFinished` costs one more request for each job.
+ *
+ * @param {string} name
+ * @param {number} inFlight
+ * @param {number} millis
+ * @returns {Promise<number>}
+ */
+async function run(name, inFlight, millis) {
+  const queue = new Queue(name, { connection });
+  const events = new QueueEvents(name, { connection, lastEventId: `${Date.now() - 1}-0` });
+  /** @type {Map<string, (value?: unknown) => void>} */
+  const waiting = new Map();
+  events.on('completed', (/** @type {{ jobId: string }} */ { jobId }) => waiting.get(jobId)?.());
+  await Promise.all([queue.waitUntilReady(), events.waitUntilReady()]);
+  const begin = performance.now();
+  const keepSubmitting = async () => {
+    while (performance.now() < begin + millis) {
+      const jobId = randomUUID();
+      await Promise.all([new Promise((done) => waiting.set(jobId, done)), queue.add('nothing', CONTENT, { jobId })]);
+    }
+  };
+  await Promise.all(Array.from({ length: inFlight }, keepSubmitting));
+  const perSecond = (waiting.size * 1000) / (performance.now() - begin);
+  await Promise.all([queue.close(), events.close()]);
+  return perSecond;
+}
+
+let name = '';
+/** @type {{ waitUntilReady(): Promise<unknown>, close(): Promise<void> } | undefined} */
+let worker;
+for await (const line of createInterface(process.stdin)) {
+  const [command, first, second] = line.split(' ');
+  let answer = 0;
+  if (command === 'use') {
+    name = second;
+  } else if (command === 'run') {
+    answer = await run(name, Number(first), Number(second));
+  } else if (command === 'work') {
+    worker = new Worker(name, async () => '', { connection, concurrency: Number(first) });
+    await worker?.waitUntilReady();
+  } else if (command === 'stop') {
+    await worker?.close();
+  } else {
+    throw new Error(`there is no command ${command}`);
+  }
+  console.log(answer);
+}
+await worker?.close();
