@@ -1,7 +1,6 @@
 package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.internal.queue.record.QueueId;
-import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
@@ -153,11 +152,6 @@ public final class LedgerService {
             }
         }
         return Optional.ofNullable(best);
-    }
-
-    /** Returns the time from which on a take would get a job; {@link Long#MAX_VALUE} if time alone does not bring one. */
-    public long nextStart(QueueRecord.Take take, LedgerWriter writer) {
-        return nextStart(take, writer, QueueLimits.LAST_TIME);
     }
 
     /** Returns the time from which on a take would get a job; {@link Long#MAX_VALUE} if time alone does not bring one. */

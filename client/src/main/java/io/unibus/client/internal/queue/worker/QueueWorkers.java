@@ -214,7 +214,10 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
             return Optional.of(take);
         }
         if (!live.clock()
-                .isPast(jobs.nextStart(take, live.state().writer(log.writer().id())))) {
+                .isPast(jobs.nextStart(
+                        take,
+                        live.state().writer(log.writer().id()),
+                        log.host().runtime().millis()))) {
             service.ranks.stopWaiting();
             return Optional.empty();
         }
