@@ -189,6 +189,19 @@ final class CallPromisesTest {
     }
 
     @Test
+    void callAfterAnOutageWaitsForAWorkerThatReconnectsLater() {
+        serve(bob, ofMillis(1));
+        bob.network.reachesBus = false;
+        world.cut(bob);
+        world.cut(alice);
+        CompletableFuture<CallReply> call = alice.in(room).requestAsync(WORK);
+        time.pass(ofMillis(2_500));
+        bob.network.heal();
+
+        assertThat(outcome(call)).isEqualTo("bob");
+    }
+
+    @Test
     void presenceEndsAfterThreeIntervals() {
         serve(bob, ofSeconds(1));
         List<PresenceEvent> events = eventsAbout(bob);

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +29,9 @@ import java.util.function.Consumer;
  * subscriptions. One task connects and subscribes; other threads only note what is to do. Thread-safe.
  */
 public final class BusSession implements AutoCloseable {
+    /** More than the longest backoff between two logins, and one login. */
+    private static final Duration RECONNECT_SPREAD = Duration.ofSeconds(5);
+
     private static final Duration LOGIN_LIMIT = Duration.ofSeconds(15);
     private static final Duration LONGEST_GRANT_DELAY = Duration.ofSeconds(5);
 
@@ -70,6 +74,7 @@ public final class BusSession implements AutoCloseable {
 
     // Guarded by this session.
     private State state = State.STARTING;
+    private volatile OptionalLong reconnectedAt = OptionalLong.empty();
     private Optional<BusLink> link = Optional.empty();
     private Optional<ClientException> startFailure = Optional.empty();
     private int refusedLogins;
@@ -283,7 +288,13 @@ public final class BusSession implements AutoCloseable {
         return state == State.STARTING || state == State.RECONNECTING;
     }
 
+    /** Returns whether this client has reconnected so lately that others, after the same outage, may not be back yet. */
+    public boolean hasJustReconnected() {
+        return reconnectedAt.stream().anyMatch(at -> runtime.nanoTime() - at < RECONNECT_SPREAD.toNanos());
+    }
+
     private synchronized void enterConnected() {
+        reconnectedAt = state == State.RECONNECTING ? OptionalLong.of(runtime.nanoTime()) : OptionalLong.empty();
         state = isConnecting() ? State.CONNECTED : state;
     }
 

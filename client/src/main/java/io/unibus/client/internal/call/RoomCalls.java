@@ -78,7 +78,14 @@ public final class RoomCalls {
         this.announcer = new PresenceAnnouncer(clock, roster, first.address());
         this.announcements = new AnnouncementCipher(parts.epochs(), parts.signer(), parts.runtime());
         this.transmitter = new CallTransmitter(clock, announcer, announcements, latest, this::link, this::arrived);
-        this.chooser = new WorkerChooser(clock, roster, announcer, instances, this::link, this::isVerifying);
+        this.chooser = new WorkerChooser(
+                clock,
+                roster,
+                announcer,
+                instances,
+                this::link,
+                this::isVerifying,
+                parts.session()::hasJustReconnected);
         this.services = new ServiceTable(clock, announcer, this::flush, parts.reports()::handlerFailed);
         this.receiver = new CallReceiver(parts, clock, announcements, roster, announcer, instances, new Events());
     }

@@ -36,6 +36,7 @@ final class WorkerChooser {
     private final BooleanSupplier canAsk;
     private final RoundTrips roundTrips;
     private final BooleanSupplier isVerifying;
+    private final BooleanSupplier hasJustReconnected;
     private final Map<CallerSide, Search> searches = new LinkedHashMap<>();
     /** For each service that was asked for and had a worker, the time by which all had answered. */
     private final Map<String, Long> answeredAt = new HashMap<>();
@@ -60,7 +61,8 @@ final class WorkerChooser {
             PresenceAnnouncer announcer,
             LocalInstances instances,
             Supplier<Optional<BusLink>> link,
-            BooleanSupplier isVerifying) {
+            BooleanSupplier isVerifying,
+            BooleanSupplier hasJustReconnected) {
         this.clock = clock;
         this.roster = roster;
         this.announcer = announcer;
@@ -68,6 +70,7 @@ final class WorkerChooser {
         this.canAsk = () -> link.get().isPresent();
         this.roundTrips = new RoundTrips(clock, link);
         this.isVerifying = isVerifying;
+        this.hasJustReconnected = hasJustReconnected;
     }
 
     /** Gives a call to a worker, now or when one has answered, or ends it. */
@@ -166,7 +169,7 @@ final class WorkerChooser {
         } else if (!isHeldUp
                 && clock.isDue(search.endsAt, now)
                 && (!isVerifying.getAsBoolean() || now - search.endsAt > VERIFICATION_TIME)) {
-            if (call.seeksOn(now)) {
+            if (call.seeksOn(now) || (!call.wasBusy() && hasJustReconnected.getAsBoolean())) {
                 search.endsAt = PresenceClock.NEVER;
             } else {
                 call.abort(call.withoutWorker(true));
