@@ -1,0 +1,143 @@
+package io.unibus.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.UnibusClientBuilder;
+import io.unibus.client.job.BulkSubmitException;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.QueueStats;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.testing.TestBus;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests a queue between real clients when it is full, large, trimmed or rekeyed. */
+@Timeout(120)
+final class QueueIT {
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    @RegisterExtension
+    final TestBus bus = new TestBus();
+
+    private final UnibusClient alice = connect("alice");
+
+    private UnibusClient connect(String name) {
+        return bus.connect(name, UnibusClientBuilder::stateless);
+    }
+
+    private BusRoom queueOf(int mebibytes) {
+        return alice.createRoom(
+                Optional.empty(),
+                RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), (long) mebibytes << 20)));
+    }
+
+    private JobQueue invite(BusRoom room, String name) {
+        room.invite(bus.profile(name).identity().endpoint(), name);
+        return connect(name).room(room.id()).jobs();
+    }
+
+    private static List<JobRequest> jobsOf(int count, int bytes) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> JobRequest.to("first-word").text(i + " " + "x".repeat(bytes)))
+                .toList();
+    }
+
+    private static void firstWord(IncomingJob job) {
+        job.reply(job.text().substring(0, job.text().indexOf(' ')));
+    }
+
+    private static void assertAllDone(List<JobHandle> jobs) {
+        for (int i = 0; i < jobs.size(); i++) {
+            assertThat(jobs.get(i).await(SOON).text()).isEqualTo(Integer.toString(i));
+        }
+    }
+
+    @Test
+    void aFullQueueRefusesJobsAndDoesThoseThatItAccepted() {
+        BusRoom room = queueOf(4);
+        BulkSubmitException full =
+                assertThrows(BulkSubmitException.class, () -> room.jobs().submitAll(jobsOf(30, 200_000)));
+        assertThat(full.reason()).hasFieldOrPropertyWithValue("code", "queue-full");
+        assertThat(full.accepted()).hasSize(15);
+
+        invite(room, "bob").work("first-word", QueueIT::firstWord);
+
+        assertAllDone(full.accepted());
+        assertAllDone(room.jobs().submitAll(jobsOf(15, 200_000)));
+    }
+
+    @Test
+    void aWaitingJobOutlivesLargeResultsARekeyAndARestart() {
+        BusRoom room = queueOf(1);
+        JobRequest early = JobRequest.to("large").key("early");
+        JobHandle waiting = room.jobs().submit("first-word", "0 waits");
+        invite(room, "bob").work("large", job -> job.reply(MessageType.BYTES, new byte[800_000]));
+        room.jobs().submit(early).await(SOON);
+        for (int i = 0; i < 40; i++) {
+            assertThat(room.jobs().submit("large", "").await(SOON).bytes()).hasSize(800_000);
+        }
+        room.remove(bus.profile("bob").identity().endpoint());
+        bus.restart();
+
+        invite(room, "carol").work("first-word", QueueIT::firstWord);
+
+        assertAllDone(List.of(waiting));
+        JobHandle again = connect("alice").room(room.id()).jobs().submit(early);
+        assertThat(again.isDuplicate()).isTrue();
+        assertThatThrownBy(() -> again.await(SOON))
+                .hasMessageContaining("is done, but the queue no longer has its result");
+    }
+
+    @Test
+    void aBacklogBeyondTheCacheIsDoneAndItsResultsAreFoundLater() {
+        BusRoom room = queueOf(64);
+        List<JobHandle> jobs = room.jobs().submitAll(jobsOf(12_000, 1_000));
+        AtomicInteger runs = new AtomicInteger();
+        for (String worker : List.of("bob", "carol")) {
+            invite(room, worker).work("first-word", job -> {
+                runs.incrementAndGet();
+                firstWord(job);
+            });
+        }
+        assertAllDone(jobs);
+        assertThat(runs).hasValue(jobs.size());
+
+        JobQueue later = invite(room, "dave");
+        assertThat(later.list()).isEmpty();
+        assertThat(later.stats().services())
+                .extracting(QueueStats.ServiceStats::doneTotal)
+                .containsExactly(12_000L);
+        assertThat(later.find(jobs.get(7).id().substring(0, 16))
+                        .orElseThrow()
+                        .await(SOON)
+                        .text())
+                .isEqualTo("7");
+        assertThat(later.list(Set.of(JobPhase.DONE), 20_000)).hasSize(12_000);
+        assertThat(later.find("0".repeat(32))).isEmpty();
+    }
+
+    @Test
+    void messagesAloneDoNotFillTheLog() {
+        BusRoom room = queueOf(1);
+        for (int i = 0; i < 25; i++) {
+            assertThat(room.publish(MessageType.BYTES, new byte[800_000])).succeedsWithin(SOON);
+        }
+    }
+}
