@@ -84,7 +84,8 @@ public final class RoomCommand extends BaseCommand {
                 names = "--history",
                 paramLabel = "AGE",
                 converter = ArgumentConverters.ToHistoryAge.class,
-                description = "How long to keep messages, such as 30m, 168h or 7d. Default: no history, or 7d with --queue.")
+                description =
+                        "How long to keep messages, such as 30m, 168h or 7d. Default: no history, or 7d with --queue.")
         private @Nullable Duration history;
 
         @Option(

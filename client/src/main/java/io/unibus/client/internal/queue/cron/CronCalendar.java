@@ -1,16 +1,16 @@
 package io.unibus.client.internal.queue.cron;
 
-import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Locale;
-import java.util.TreeSet;
-import java.util.List;
-import java.util.Optional;
-import java.util.Map;
 import io.unibus.protocol.MalformedException;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
 
 /** The dates and times of day that a cron line selects, without regard to a time zone. */
 final class CronCalendar {
@@ -42,7 +42,9 @@ final class CronCalendar {
         months = CronColumn.MONTH.parse(fields.get(4));
         weekdays = CronColumn.DAY_OF_WEEK.parse(weekday);
         needsBothDayFields = day.startsWith("*") || weekday.startsWith("*"); // as in a crontab
-        interval = hours.cardinality() == 24 || minutes.cardinality() == 60 || fields.get(1).contains("/");
+        interval = hours.cardinality() == 24
+                || minutes.cardinality() == 60
+                || fields.get(1).contains("/");
     }
 
     static CronCalendar parse(String line) {

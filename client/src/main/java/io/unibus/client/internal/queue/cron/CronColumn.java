@@ -1,8 +1,5 @@
 package io.unibus.client.internal.queue.cron;
 
-import java.util.regex.Pattern;
-import io.unibus.protocol.MalformedException;
-import java.util.Locale;
 import com.cronutils.model.field.CronFieldName;
 import com.cronutils.model.field.constraint.FieldConstraintsBuilder;
 import com.cronutils.model.field.expression.Always;
@@ -13,7 +10,10 @@ import com.cronutils.model.field.expression.On;
 import com.cronutils.model.field.value.FieldValue;
 import com.cronutils.model.field.value.IntegerFieldValue;
 import com.cronutils.parser.CronParserField;
+import io.unibus.protocol.MalformedException;
 import java.util.BitSet;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * A field of a cron line, with the values that it allows. Only the parser of cron-utils is used: its computation of
@@ -51,7 +51,10 @@ enum CronColumn {
     BitSet parse(String text) {
         CronParserField parser = new CronParserField(
                 field,
-                FieldConstraintsBuilder.instance().forField(field).withValidRange(first, last).createConstraintsInstance());
+                FieldConstraintsBuilder.instance()
+                        .forField(field)
+                        .withValidRange(first, last)
+                        .createConstraintsInstance());
         BitSet values = new BitSet();
         try {
             for (String item : text.toUpperCase(Locale.ROOT).split(",", -1)) {
@@ -62,7 +65,8 @@ enum CronColumn {
             throw new MalformedException(
                     "cron line",
                     "its " + name().toLowerCase(Locale.ROOT).replace('_', ' ') + " '" + text + "' is not valid: use "
-                            + first + " to " + last + names + ", *, a list like 1,3, a rising range like 1-5, or a step like */2");
+                            + first + " to " + last + names
+                            + ", *, a list like 1,3, a rising range like 1-5, or a step like */2");
         }
         return values;
     }

@@ -1,14 +1,14 @@
 package io.unibus.client.internal.queue.cron;
 
-import java.time.DateTimeException;
-import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
-import java.time.Instant;
-import java.util.Optional;
 import io.unibus.protocol.MalformedException;
+import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
+import java.util.Optional;
 
 /**
  * A cron line in a time zone. It is immutable.
@@ -47,7 +47,8 @@ public final class CronLine {
         try {
             return ZoneId.of(zoneId);
         } catch (DateTimeException e) {
-            throw new MalformedException("time zone", "'" + zoneId + "' is unknown: use a name like Europe/Madrid or UTC");
+            throw new MalformedException(
+                    "time zone", "'" + zoneId + "' is unknown: use a name like Europe/Madrid or UTC");
         }
     }
 
@@ -72,7 +73,9 @@ public final class CronLine {
     /** Returns when the clocks first show this time or a later one. */
     private Instant firstReached(LocalDateTime local) {
         ZoneOffsetTransition change = zone.getRules().getTransition(local);
-        return change != null && change.isGap() ? change.getInstant() : local.atZone(zone).toInstant();
+        return change != null && change.isGap()
+                ? change.getInstant()
+                : local.atZone(zone).toInstant();
     }
 
     /** Searches each period between two changes of the clocks with its own offset. */

@@ -1,16 +1,17 @@
 package io.unibus.client.internal.queue.cron;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
-import java.time.Duration;
-import io.unibus.protocol.MalformedException;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.time.Instant;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.protocol.MalformedException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CronLineTest {
     /** The search starts on Thursday, 1 January 2026, at midnight. */
@@ -114,7 +115,9 @@ class CronLineTest {
 
     /** Asserts that each time is the tick after the time before it. */
     private static void assertTicks(CronLine line, String text) {
-        List<Instant> times = Stream.of(text.split(" ", -1)).map(time -> OffsetDateTime.parse(time).toInstant()).toList();
+        List<Instant> times = Stream.of(text.split(" ", -1))
+                .map(time -> OffsetDateTime.parse(time).toInstant())
+                .toList();
         for (int i = 1; i < times.size(); i++) {
             assertThat(line.after(times.get(i - 1))).contains(times.get(i));
         }
