@@ -215,7 +215,7 @@ final class SqliteSchema {
             "CREATE INDEX IF NOT EXISTS invitations_by_inviter ON invitations (inviter, id)",
             "CREATE INDEX IF NOT EXISTS invitations_by_expiry ON invitations (expires_at)");
 
-    /** Whether a room is a queue. */
+    /** The column that marks a room as a queue. */
     private static final List<String> QUEUES = List.of("""
             ALTER TABLE rooms ADD COLUMN queue INTEGER NOT NULL DEFAULT 0
                 CHECK (queue = 0 OR (queue = 1 AND encrypted = 1 AND history_seconds IS NOT NULL))""");
