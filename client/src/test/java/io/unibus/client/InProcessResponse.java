@@ -18,11 +18,11 @@ import javax.net.ssl.SSLSession;
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record InProcessResponse(HttpRequest request, int statusCode, HttpHeaders headers, byte[] body)
         implements HttpResponse<byte[]> {
-    /** @param numbers further header fields */
-    static InProcessResponse of(HttpRequest request, FakeRoutes.Answer answer, Map<String, Long> numbers) {
+    /** @param more further header fields */
+    static InProcessResponse of(HttpRequest request, FakeRoutes.Answer answer, Map<String, ?> more) {
         Map<String, List<String>> fields = new HashMap<>();
         fields.put("Content-Type", List.of(answer.contentType()));
-        numbers.forEach((name, number) -> fields.put(name, List.of(number.toString())));
+        more.forEach((name, value) -> fields.put(name, List.of(value.toString())));
         return new InProcessResponse(
                 request, answer.status(), HttpHeaders.of(fields, (name, value) -> true), answer.body());
     }

@@ -44,6 +44,7 @@ final class SimulatedHistory {
 
     private final List<Entry> everStored = new ArrayList<>();
     private final Set<Entry> everExpired = new HashSet<>();
+    private long capacity = Long.MAX_VALUE;
     private int expired;
     private int copiedEntries;
     private int copiedExpired;
@@ -52,8 +53,21 @@ final class SimulatedHistory {
         this.time = time;
     }
 
-    /** Stores a frame, unless one with its id was stored lately. */
+    /** Has new frames discarded beyond a size, as the log of a queue does. */
+    void limitTo(long bytes) {
+        capacity = bytes;
+    }
+
+    long bytes() {
+        return kept().stream().mapToLong(entry -> entry.frame().bytes().length).sum();
+    }
+
+    /** Stores a frame, unless one with its id was stored lately or there is no space. */
     Optional<StoredFrame> store(String id, Optional<FrameHeader> header, byte[] bytes) {
+        if (bytes() + bytes.length > capacity) {
+            time.note("the full log discards a frame");
+            return Optional.empty();
+        }
         Instant now = Instant.ofEpochMilli(time.instant().toEpochMilli());
         if (entries.stream()
                 .map(Entry::frame)

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import java.util.HashMap;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.unibus.client.FakeRoutes.Answer;
@@ -43,6 +44,7 @@ final class SimulatedNode {
     private final SimulatedTime time;
     private final FakeRoutes routes = new FakeRoutes();
     private final Map<RoomId, SimulatedRoom> rooms = new LinkedHashMap<>();
+    private final Map<RoomId, SimulatedQueue> queues = new HashMap<>();
     private final SimulatedBus bus;
     private int requests;
 
@@ -71,8 +73,13 @@ final class SimulatedNode {
         SimulatedRoom room = new SimulatedRoom(
                 routes.add(control), control.view().policy(), new SimulatedHistory(time), new TreeSet<>());
         rooms.put(room.id(), room);
+if (room.policy().isQueue()) { queues.put(room.id(), new SimulatedQueue(time, room)); }
         changed(room);
         return room;
+    }
+
+    SimulatedQueue queue(SimulatedRoom room) {
+        return Optional.ofNullable(queues.get(room.id())).orElseThrow();
     }
 
     /** Sends hints to the present and former members of a room, and adapts the permissions. */
@@ -84,11 +91,13 @@ final class SimulatedNode {
 
     /** Returns a client of this node's routes whose requests cross a network. */
     ControlPlaneClient client(Endpoint caller, SimulatedNetwork network) {
+return new ControlPlaneClient(http(caller, network), caller);
+}
+
+ClusterHttp http(Endpoint caller, SimulatedNetwork network) {
         NodeHttp.Transport transport = request -> exchange(request, caller, network);
-        return new ControlPlaneClient(
-                new ClusterHttp(URL, url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), transport)),
-                caller);
-    }
+return new ClusterHttp(URL, url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), transport));
+}
 
     private HttpResponse<byte[]> exchange(HttpRequest sent, Endpoint caller, SimulatedNetwork network)
             throws IOException {
@@ -134,6 +143,9 @@ final class SimulatedNode {
             onPage.accept(page.body().length);
             return page;
         }
+        if (room.isPresent() && List.of("checkpoints", "frames").contains(path.get(2))) {
+            return queue(room.get()).answer(sent, request);
+        }
         Answer answer = routes.answer(request);
         if (!request.method().equals("GET") && answer.status() < 300) {
             room.ifPresent(this::changed);
@@ -161,7 +173,7 @@ final class SimulatedNode {
                         "Unibus-Through-Sequence", after + frames.size()));
     }
 
-    private static byte[] encode(StoredFrame frame) {
+    static byte[] encode(StoredFrame frame) {
         byte[] id = frame.messageId().getBytes(US_ASCII);
         return ByteBuffer.allocate(8 + 8 + 2 + id.length + 4 + frame.bytes().length)
                 .putLong(frame.position())

@@ -55,6 +55,9 @@ final class SimulatedPeer {
     final List<MessageLoss> losses = new ArrayList<>();
     final List<RefusedFrame> refusals = new ArrayList<>();
 
+    /** The authors of the false checkpoints that its listener was told of. */
+    final List<Optional<Endpoint>> falseCheckpoints = new ArrayList<>();
+
     /** The events about members and due rekeys that its listener has got. */
     final List<String> memberEvents = new ArrayList<>();
 
@@ -156,7 +159,7 @@ final class SimulatedPeer {
     void start() {
         startWithoutReaders().onRoom(room -> {
             open.put(room.id(), room);
-            subscribe(room, room.info().policy().history().isPresent() ? saved : From.now(), reader(room.id()));
+            if (!room.info().policy().isQueue()) { subscribe(room, room.info().policy().history().isPresent() ? saved : From.now(), reader(room.id())); }
         });
     }
 
@@ -320,6 +323,12 @@ final class SimulatedPeer {
         @Override
         public void onMemberRevoked(RoomId room, ChainMember member) {
             memberEvents.add("revoked " + member.endpoint());
+        }
+
+        @Override
+        public void onFalseCheckpoint(RoomId room, Optional<Endpoint> author) {
+            note("finds a false checkpoint");
+            falseCheckpoints.add(author);
         }
 
         @Override

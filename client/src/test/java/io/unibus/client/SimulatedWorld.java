@@ -38,7 +38,7 @@ final class SimulatedWorld {
         this.alice = new SimulatedPeer("alice", IDENTITIES.get(0), time, node);
         this.bob = new SimulatedPeer("bob", IDENTITIES.get(1), time, node);
         this.carol = new SimulatedPeer("carol", IDENTITIES.get(2), time, node);
-        this.peers = List.of(alice, bob, carol);
+        this.peers = new ArrayList<>(List.of(alice, bob, carol));
     }
 
     static RoomPolicy withHistory(boolean isEncrypted) {
@@ -58,6 +58,30 @@ final class SimulatedWorld {
         SimulatedRoom room = node.add(control);
         peers.forEach(peer -> peer.join(room));
         return room;
+    }
+
+    /** Adds a queue of the least size that all peers have joined. */
+    SimulatedRoom addQueue(Duration maxAge) {
+        return addRoom(RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(maxAge, HistoryPolicy.LEAST_BYTES)));
+    }
+
+    /** Adds a peer that has joined an encrypted room, and is not started yet. */
+    SimulatedPeer invite(SimulatedRoom room, String name) {
+        SimulatedPeer newcomer = new SimulatedPeer(name, Identity.generate(secrets), time, node);
+        room.control().joinBy(alice.identity, newcomer.endpoint(), MemberRole.MEMBER);
+        node.changed(room);
+        return joined(room, newcomer);
+    }
+
+    /** Adds another program with the identity of a member, which is not started yet. */
+    SimulatedPeer addTwin(SimulatedRoom room, SimulatedPeer member) {
+        return joined(room, new SimulatedPeer(member.name + "'s twin", member.identity, time, node));
+    }
+
+    private SimulatedPeer joined(SimulatedRoom room, SimulatedPeer peer) {
+        peer.join(room);
+        peers.add(peer);
+        return peer;
     }
 
     /** Starts peers, and lets them subscribe. */

@@ -27,6 +27,7 @@ final class ThreatTableTest {
         rows.addAll(rows(document, "| attack |"));
         rows.addAll(rows(document, "| attack on calls |"));
         rows.addAll(rows(document, "| attack on invitations |"));
+        rows.addAll(rows(document, "| attack on queues |"));
 
         Set<String> tested = Stream.of(
                         EvilNodeIT.class,
@@ -34,7 +35,7 @@ final class ThreatTableTest {
                         EvilHistoryIT.class,
                         EvilPeerIT.class,
                         EvilCallsIT.class,
-                        EvilInvitationsIT.class)
+                        EvilInvitationsIT.class, EvilQueueTest.class)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
                 .map(test -> test.getAnnotation(Threat.class))
                 .filter(Objects::nonNull)

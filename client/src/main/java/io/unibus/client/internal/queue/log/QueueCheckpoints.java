@@ -25,9 +25,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** Seals and stores checkpoints, and makes ledgers from them. Each method waits for a node. Thread-safe. */
 public final class QueueCheckpoints {
-    private static final MessageType TYPE = new MessageType("unibus/checkpoint");
-    private static final int PART_BYTES = 256 << 10;
-
     /**
      * A checkpoint that was downloaded.
      *
@@ -57,20 +54,12 @@ public final class QueueCheckpoints {
         }
         ChainState chain = host.epochs().sealingState();
         EncryptedRoomCodec.FrameSigner signer = host.signer();
-        byte[] state = snapshot.state();
-        QueueOutput sealed = new QueueOutput();
+        byte[] sealed;
         try (FrameSealer sealer =
                 host.epochs().sealingKey(chain).newSealer(signer.endpoint(), signer.signatures(), signer.random())) {
-            for (int from = 0; from < state.length; from += PART_BYTES) {
-                byte[] part = Arrays.copyOfRange(state, from, Math.min(state.length, from + PART_BYTES));
-                sealed.bytes(sealer.seal(
-                                List.of(FrameMessage.wrap(TYPE, part)),
-                                host.runtime().instant(),
-                                chain)
-                        .array());
-            }
-        }
-        host.storage().store(snapshot.manifest(), sealed.toBytes());
+sealed = CheckpointCodec.seal(snapshot.state(), sealer, host.runtime().instant(), chain);
+}
+        host.storage().store(snapshot.manifest(), sealed);
     }
 
     /** Returns empty if the node has dropped the checkpoint. */
@@ -90,37 +79,19 @@ public final class QueueCheckpoints {
     /** Opens the parts. A state that the node has cut short does not decode. */
     private Download open(byte[] sealed, long position) {
         long now = host.runtime().nanoTime();
-        QueueInput in = new QueueInput(ByteBuffer.wrap(sealed));
-        QueueOutput state = new QueueOutput();
-        List<FrameHeader> parts = new ArrayList<>();
-        try {
-            do {
-                OpenedFrame part = frames.open(in.bytes(), now);
-                parts.add(part.header());
-                if (!isPart(part, parts.get(0), parts.size())) {
-                    return Download.UNREADABLE;
-                }
-                state.raw(part.messages().get(0).bytes());
-            } while (!in.isAtEnd());
-            QueueLedger ledger = QueueLedger.decode(host.policy(), frames.members(), state.toBytes());
-            Endpoint author = parts.get(0).sender();
+try {
+CheckpointCodec.SignedState signed = CheckpointCodec.open(sealed, part -> frames.open(part, now));
+            QueueLedger ledger = QueueLedger.decode(host.policy(), frames.members(), signed.state());
+            Endpoint author = signed.header().sender();
             if (ledger.state().position() != position) {
                 return Download.UNREADABLE;
             }
-            long link = Math.max(ledger.state().link(), parts.get(0).head().number());
+            long link = Math.max(ledger.state().link(), signed.header().head().number());
             boolean isMember = frames.members().learn(link, now)
                     && frames.members().roleOf(author, link).isPresent();
             return new Download(Optional.of(author), isMember ? Optional.of(ledger) : Optional.empty());
         } catch (FrameRefusedException | MalformedException e) {
             return Download.UNREADABLE;
         }
-    }
-
-    private static boolean isPart(OpenedFrame part, FrameHeader first, int number) {
-        FrameHeader header = part.header();
-        return header.sender().equals(first.sender())
-                && header.session().equals(first.session())
-                && header.number() == number
-                && part.messages().get(0).type().equals(TYPE);
     }
 }

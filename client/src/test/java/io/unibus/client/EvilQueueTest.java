@@ -1,0 +1,260 @@
+package io.unibus.client;
+
+import io.unibus.protocol.Epoch;
+import org.junit.jupiter.api.Test;
+import java.time.Duration;
+import io.unibus.client.internal.queue.log.CheckpointCodec;
+import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.protocol.frame.FrameHeader;
+import io.unibus.client.internal.http.HttpQueueStorage;
+import io.unibus.client.job.JobHandle;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Set;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import java.util.stream.Stream;
+import io.unibus.protocol.frame.FrameMessage;
+import org.junit.jupiter.api.AfterEach;
+import io.unibus.protocol.frame.MessageType;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.protocol.frame.FrameSealer;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import io.unibus.protocol.frame.FrameRefusal;
+import java.util.List;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.client.job.JobInfo;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.WriterId;
+import java.util.Optional;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.ledger.LedgerSnapshot;
+import io.unibus.client.job.JobRequest;
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.assertFails;
+/** Tests what a simulated node and Carol, a dishonest member, can do to a queue. */
+final class EvilQueueTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final QueueRecord.Submit FORGED = new QueueRecord.Submit(new JobTerms("work", 30_000, 1, 0, "", ""), 0, 0, 1, Map.of(), new QueueContent(MessageType.TEXT, new byte[0]));
+
+    private final QueueScene scene = new QueueScene();
+    private final SimulatedWorld world = scene.world;
+    private final SimulatedRoom room = scene.room;
+    private final SimulatedPeer alice = world.alice;
+    private final SimulatedPeer bob = world.bob;
+    private final SimulatedPeer carol = world.carol;
+    private final QueueReplay replay = new QueueReplay(room, alice.identity);
+    private final ChainState firstChain = room.control().chain().orElseThrow();
+    private final SeededRandom random = new SeededRandom(99);
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    private FrameSealer carolAs(SimulatedPeer claimed) {
+        return replay.keyOf(Epoch.FIRST).newSealer(claimed.endpoint(), carol.identity::sign, random);
+    }
+
+    private static FrameMessage batchOf(SimulatedPeer claimed, QueueRecord... records) {
+        return QueueBatch.encode(new WriterId(claimed.endpoint(), 1), 1, QueueCut.FIRST, Stream.of(records).map(QueueRecordCodec::encode).toList());
+    }
+
+    private byte[] frameOf(SimulatedPeer claimed, QueueRecord... records) {
+        return carolAs(claimed).seal(List.of(batchOf(claimed, records)), world.time.instant(), firstChain).array();
+    }
+
+    private void append(byte[] frame) {
+        world.node.bus().store(room, "planted-" + room.history().last(), frame);
+        world.time.pass(MOMENT);
+    }
+
+    private StoredFrame lastFrame() {
+        return room.history().entries().get((int) room.history().last() - 1).frame();
+    }
+
+    /** Returns a state for the end of the log that has nothing but these records, as if Alice had written them. */
+    private LedgerSnapshot madeUp(QueueRecord... records) {
+        QueueLedger ledger = replay.emptyLedger();
+        while (ledger.state().position() < room.history().last() - 1) {
+            ledger.apply(new byte[0], Optional.empty());
+        }
+        QueueBatch batch = QueueBatch.decode(batchOf(alice, records), alice.endpoint(), firstChain.head().number(), world.time.instant().toEpochMilli());
+        return ledger.apply(lastFrame().bytes(), Optional.of(batch)).cut().orElseThrow();
+    }
+
+    private void upload(LedgerSnapshot cut, SimulatedPeer claimed) {
+        byte[] sealed = CheckpointCodec.seal(cut.state(), carolAs(claimed), world.time.instant(), firstChain);
+        new HttpQueueStorage(world.node.http(claimed.endpoint(), claimed.network), room.id()).store(cut.manifest(), sealed);
+    }
+
+    @Test
+    @Threat("read a job, a step, a result or a checkpoint")
+    void nodeStoresNoClearText() {
+        scene.work(bob, job -> job.reply(job.step("secret", job::text)));
+        scene.submit(JOB.text("secret").header("secret", "secret")).await(MOMENT);
+        scene.submit(JobRequest.to("secret").key("secret").group("secret"));
+        scene.trim();
+
+        assertThat(scene.storage.stored()).isNotEmpty().noneMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains("secret"));
+    }
+
+    @Test
+    @Threat({"change a job, or forge one in another's name", "store a frame again, to have its job run twice"})
+    void changedForgedAndRepeatedFramesAddNoJob() {
+        JobHandle job = scene.submit(JOB);
+        byte[] genuine = lastFrame().bytes();
+        scene.work(bob, Duration.ZERO);
+        job.await(MOMENT);
+        byte[] changed = genuine.clone();
+        changed[FrameHeader.BYTES] ^= 1;
+        List.of(changed, frameOf(alice, FORGED), genuine).forEach(this::append);
+
+        assertThat(scene.runs).containsExactly("bob 1");
+        assertThat(bob.refusals).extracting(RefusedFrame::reason).contains(FrameRefusal.DOES_NOT_OPEN, FrameRefusal.SIGNATURE_WRONG);
+    }
+
+    @Test
+    @Threat("cancel another's job, or end another's attempt with a result")
+    void memberCannotEndTheJobOfOthers() {
+        JobHandle job = scene.submit(JOB.text("genuine"));
+        scene.work(bob, MINUTE);
+        QueueId id = QueueId.parse(job.id());
+        append(frameOf(carol, new QueueRecord.Cancel(id), new QueueRecord.Done(id, 1, FORGED.content())));
+
+        assertThat(job.await(LONG).text()).isEqualTo("genuine");
+    }
+
+    @Test
+    @Threat("evict a living worker, and take and answer its job")
+    void resultOfAStolenJobNamesItsAuthor() {
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, MINUTE);
+        QueueId id = QueueId.parse(job.id());
+        long lastBatch = replay.batchOf(room.history().entries().get((int) room.history().last() - 1)).number();
+        append(frameOf(carol, new QueueRecord.Evict(id, 1, lastBatch), new QueueRecord.Take("work", 1, Set.of(), 0, 0), new QueueRecord.Done(id, 2, FORGED.content())));
+
+        assertThat(job.await(MOMENT).worker()).isEqualTo(carol.endpoint());
+    }
+
+    @Test
+    @Threat("upload a false checkpoint")
+    void falseCheckpointIsReportedAndReplacedAndAMisledReaderRecovers() {
+        JobHandle job = scene.submit(JOB.text("genuine"));
+        alice.process().pause();
+        upload(madeUp(new QueueRecord.Sweep()), carol);
+        scene.work(bob, Duration.ZERO);
+        assertThat(scene.jobs(bob).list()).isEmpty();
+        alice.process().resume();
+
+        assertThat(job.await(MINUTE).text()).isEqualTo("genuine");
+        world.time.pass(MINUTE);
+        assertThat(alice.falseCheckpoints).containsExactly(Optional.of(carol.endpoint()));
+        assertThat(bob.falseCheckpoints).containsOnly(Optional.of(carol.endpoint()));
+        SimulatedPeer dave = scene.started(world.invite(room, "dave"));
+        assertThat(scene.jobs(dave).stats().services().get(0).doneTotal()).isEqualTo(1);
+        assertThat(dave.falseCheckpoints).isEmpty();
+    }
+
+    @Test
+    @Threat("upload a false checkpoint")
+    void idleReaderRepairsWhenAMisledOneWrites() {
+        JobHandle job = scene.submit(JOB);
+        upload(madeUp(new QueueRecord.Sweep()), carol);
+        scene.jobs(bob).unschedule("none");
+        world.time.pass(MOMENT);
+
+        assertThat(alice.falseCheckpoints).containsExactly(Optional.of(carol.endpoint()));
+        assertThat(scene.jobs(bob).list()).extracting(JobInfo::id).containsExactly(job.id());
+    }
+
+    @Test
+    @Threat("trim the log up to a false checkpoint")
+    void readerThatHasTheRightStateRepairsATrimmedLog() {
+        JobHandle job = scene.submit(JOB);
+        var unused = job.result();
+        alice.process().pause();
+        upload(madeUp(new QueueRecord.Sweep()), carol);
+        scene.storage.trim(0);
+        assertThat(scene.jobs(bob).list()).isEmpty();
+        alice.process().resume();
+        world.time.pass(MINUTE);
+
+        assertThat(alice.falseCheckpoints).containsExactly(Optional.of(carol.endpoint()));
+        bob.stop();
+        assertThat(scene.jobs(scene.started(bob)).find(job.id()).orElseThrow().request()).isEmpty();
+    }
+
+    @Test
+    @Threat("invent a job in a checkpoint")
+    void inventedJobReachesNoHandler() {
+        scene.submit(JOB);
+        alice.kill();
+        upload(madeUp(FORGED, new QueueRecord.Sweep()), carol);
+        scene.work(bob, Duration.ZERO);
+
+        assertThat(scene.runs).isEmpty();
+        assertThat(scene.jobs(bob).list()).extracting(JobInfo::error).containsExactly(Optional.of("content-missing"));
+        assertBobWasToldOfMissingContent();
+    }
+
+    @Test
+    @Threat("change a checkpoint, or forge one in another's name")
+    void checkpointWithoutItsSignatureIsPassedAndAccusesNobody() {
+        JobHandle job = scene.submit(JOB);
+        upload(madeUp(new QueueRecord.Sweep()), alice);
+
+        assertThat(scene.jobs(bob).list()).extracting(JobInfo::id).containsExactly(job.id());
+        world.time.pass(MOMENT);
+        assertThat(bob.falseCheckpoints).containsExactly(Optional.empty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Threat("withhold a pinned frame, or show another in its place")
+    void jobWithoutItsFrameFailsAloneAndCanBeRetried(boolean swaps) {
+        JobHandle job = scene.submit(JOB.text("genuine"));
+        long position = lastFrame().position();
+        JobHandle other = scene.submit(JOB.text("other"));
+        StoredFrame swapped = new StoredFrame(position, lastFrame().storedAt(), "", lastFrame().bytes());
+        scene.trim();
+        scene.storage.shown = frame -> frame.position() == position ? Optional.of(swapped).filter(any -> swaps) : Optional.of(frame);
+        scene.work(bob, Duration.ZERO);
+
+        assertFails("content-missing", job);
+        assertThat(other.await(MOMENT).text()).isEqualTo("other");
+        assertBobWasToldOfMissingContent();
+        scene.storage.shown = Optional::of;
+        assertThat(job.retry()).isTrue();
+        assertThat(job.await(MOMENT).text()).isEqualTo("genuine");
+    }
+
+    private void assertBobWasToldOfMissingContent() {
+        assertThat(bob.faults).isNotEmpty().allMatch(fault -> fault.contains("does not show the signed record"));
+        bob.faults.clear();
+    }
+
+    @Test
+    @Threat({"write to a queue after a removal", "read new jobs after a removal"})
+    void removedMemberLosesItsJobAndCannotWrite() {
+        JobHandle held = scene.submit(JOB);
+        scene.work(carol, LONG);
+        scene.work(bob, Duration.ZERO);
+        world.remove(room, carol);
+        world.time.pass(MOMENT);
+        append(frameOf(carol, FORGED));
+
+        assertThat(held.await(MINUTE).worker()).isEqualTo(bob.endpoint());
+        assertThat(scene.runs).containsExactly("carol 1", "carol cancelled", "bob 2");
+        scene.submit(JobRequest.to("other"));
+        Epoch epoch = room.header(lastFrame().bytes()).orElseThrow().epoch();
+        assertThat(room.control().key(epoch, carol.endpoint())).isEmpty();
+    }
+}

@@ -1,0 +1,302 @@
+package io.unibus.client;
+
+import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
+import java.time.Duration;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobFailureException;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.unibus.client.job.JobQueue;
+import java.util.function.Function;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobDetails;
+import org.junit.jupiter.api.AfterEach;
+import io.unibus.protocol.frame.MessageType;
+import java.time.ZoneId;
+import java.util.List;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.unibus.client.job.JobInfo;
+import java.util.Collections;
+import java.util.Optional;
+import io.unibus.client.job.JobRequest;
+import java.util.stream.IntStream;
+import static io.unibus.client.QueueScene.JOB;
+import static io.unibus.client.QueueScene.LONG;
+import static io.unibus.client.QueueScene.MAX_AGE;
+import static io.unibus.client.QueueScene.MOMENT;
+import static io.unibus.client.QueueScene.assertFails;
+/** Tests the promises of a queue, one fault at a time, in simulated time. Alice submits. */
+final class QueuePromisesTest {
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final QueueScene scene = new QueueScene();
+    private final SimulatedWorld world = scene.world;
+    private final SimulatedTime time = world.time;
+    private final SimulatedPeer alice = world.alice;
+    private final SimulatedPeer bob = world.bob;
+    private final SimulatedPeer carol = world.carol;
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    @Test
+    void ageDropsFailedJobsAndKeysButNoWaitingJob() {
+        scene.work(bob, job -> {
+            throw JobFailureException.permanent("bad", "input");
+        });
+        JobHandle waiting = scene.submit(JobRequest.to("other").text("old"));
+        assertFails("bad", scene.submit(JOB.key("k")));
+        time.pass(MAX_AGE.minus(MINUTE));
+        assertThat(scene.submit(JOB.key("k")).isDuplicate()).isTrue();
+        world.remove(scene.room, bob);
+        scene.trim();
+
+        JobQueue newcomer = scene.jobs(scene.started(world.invite(scene.room, "dave")));
+        assertThat(newcomer.list()).extracting(JobInfo::id).containsExactly(waiting.id());
+        newcomer.work("other", job -> job.reply(job.text()));
+        assertThat(waiting.await(MOMENT).text()).isEqualTo("old");
+        assertThat(scene.submit(JOB.key("k")).isDuplicate()).isFalse();
+    }
+
+    @Test
+    void fullQueueRefusesJobsUntilOneHasEnded() {
+        JobRequest large = JOB.text("x".repeat(400_000));
+        JobHandle first = scene.submit(large);
+        assertThatThrownBy(() -> scene.submit(large)).isInstanceOfSatisfying(ProblemException.class, e -> assertThat(e.code()).isEqualTo("queue-full"));
+        first.cancel();
+        assertThat(scene.submit(large).info().state()).isEqualTo(JobInfo.State.WAITING);
+    }
+
+    @Test
+    void newcomerFreesALogThatIsFullForLackOfCheckpoints() {
+        List<JobHandle> jobs = scene.jobs(alice).submitAll(Collections.nCopies(11, JOB));
+        alice.kill();
+        carol.kill();
+        bob.network.refusalOfChanges = Optional.of(FakeRoutes.Answer.problem(503, "store-unavailable"));
+        scene.work(bob, job -> job.reply(MessageType.BYTES, new byte[800_000]));
+        bob.kill();
+        assertThat(time.trace()).anyMatch(event -> event.contains("discards"));
+
+        world.rekey(scene.room);
+        SimulatedPeer dave = scene.started(world.invite(scene.room, "dave"));
+        scene.work(dave, job -> job.reply(MessageType.BYTES, new byte[800_000]));
+        time.pass(MINUTE);
+        assertThat(scene.jobs(dave).stats().services().get(0).doneTotal()).isEqualTo(jobs.size());
+    }
+
+    @Test
+    void twoProcessesWithOneKeyMakeOneJob() {
+        List<JobHandle> jobs = new ArrayList<>();
+        for (SimulatedPeer peer : List.of(alice, scene.started(world.addTwin(scene.room, alice)))) {
+            time.runApart(() -> jobs.add(scene.jobs(peer).submit(JOB.key("k"))), () -> true);
+        }
+        time.pass(MOMENT);
+
+        assertThat(jobs).extracting(JobHandle::isDuplicate).containsExactlyInAnyOrder(true, false);
+        assertThat(jobs.get(0).id()).isEqualTo(jobs.get(1).id());
+    }
+
+    @Test
+    void submissionIsNotRepeatedWhenItsFrameWasTrimmedUnread() {
+        scene.work(bob, MOMENT);
+        scene.jobs(alice).list();
+        alice.network.deliveryLoss = 1;
+        alice.network.requestFailure = 1;
+        assertThatThrownBy(() -> scene.submit(JOB)).isInstanceOf(OutcomeUnknownException.class);
+        scene.isolate(alice);
+        for (int cut = 0; cut < 17; cut++) {
+            scene.jobs(bob).unschedule("none");
+            scene.trim();
+        }
+        world.settle();
+
+        assertThat(scene.runs).containsExactly("bob 1");
+        assertThat(scene.submit(JOB.text("next")).await(MINUTE).text()).isEqualTo("next");
+    }
+
+    @Test
+    void stopLetsAShortJobFinish() {
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, MOMENT.plusSeconds(1));
+        bob.stop();
+
+        assertThat(job.await(MOMENT).worker()).isEqualTo(bob.endpoint());
+    }
+
+    @Test
+    void stopHandsALongJobBackAtOnceAndAtNoCost() {
+        JobHandle job = scene.submit(JOB.attempts(1));
+        scene.work(bob, LONG);
+        scene.work(carol, Duration.ZERO);
+        bob.stop();
+
+        assertThat(job.await(MOMENT).attempt()).isEqualTo(1);
+        assertThat(scene.runs).containsExactly("bob 1", "bob cancelled", "carol 1");
+    }
+
+    @Test
+    void jobThatKillsItsWorkerSparesItsNeighbours() {
+        List<JobHandle> jobs = IntStream.range(0, 8).mapToObj(number -> scene.submit(JOB.text("job " + number).attempts(1))).toList();
+        for (int run = 0; run < 10 && (run == 0 || !bob.isStarted()); run++) {
+            SimulatedProcess process = (run == 0 ? bob : scene.started(bob)).process();
+            scene.work(bob, job -> {
+                if (job.text().equals("job 2")) {
+                    time.after(Duration.ofSeconds(1), bob::kill);
+                }
+                boolean unused = process.await(() -> false, MOMENT);
+            });
+            time.pass(MINUTE);
+        }
+
+        assertFails("abandoned", jobs.get(2));
+        assertThat(jobs).filteredOn(job -> job.info().state() == JobInfo.State.DONE).hasSize(7);
+    }
+
+    @Test
+    void outageOfAllCostsNoAttempt() {
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, MINUTE.multipliedBy(2));
+        scene.work(carol, MOMENT);
+        world.peers.forEach(scene::isolate);
+        time.pass(LONG);
+        world.settle();
+
+        assertThat(job.await(MOMENT).attempt()).isEqualTo(1);
+        assertThat(scene.runs).containsExactly("bob 1");
+    }
+
+    @Test
+    void logThatStoresNothingCostsNoAttempt() {
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, MINUTE.multipliedBy(5));
+        scene.work(carol, MOMENT);
+        world.peers.forEach(peer -> peer.network.storageLoss = 1);
+        time.pass(MINUTE.multipliedBy(2));
+        world.settle();
+
+        assertThat(job.await(LONG).attempt()).isEqualTo(1);
+    }
+
+    @Test
+    void isolatedWorkerGoesOnUntilItReadsItsEviction() {
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, LONG);
+        scene.work(carol, MOMENT);
+        scene.isolate(bob);
+
+        assertThat(job.await(MINUTE).worker()).isEqualTo(carol.endpoint());
+        assertThat(scene.runs).containsExactly("bob 1", "carol 2");
+        world.settle();
+        assertThat(scene.runs).endsWith("bob cancelled");
+    }
+
+    @Test
+    void isolatedJobOfAGroupStopsBeforeAnotherWorkerBegins() {
+        scene.submit(JOB.group("g"));
+        JobHandle second = scene.submit(JOB.group("g"));
+        scene.work(bob, LONG);
+        scene.work(carol, MOMENT);
+        scene.isolate(bob);
+        second.await(MINUTE);
+
+        assertThat(scene.runs).containsExactly("bob 1", "bob cancelled", "carol 2", "carol 1");
+    }
+
+    @Test
+    void timeLimitEndsEachAttempt() {
+        scene.work(bob, LONG);
+        assertFails("time-limit", scene.submit(JOB.timeLimit(MINUTE).attempts(2)));
+        assertThat(scene.runs).containsExactly("bob 1", "bob time-limit", "bob 2", "bob time-limit");
+    }
+
+    @Test
+    void cancelReachesTheHandler() {
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, LONG);
+
+        assertThat(job.cancel()).isTrue();
+        assertFails("cancelled", job);
+        assertThat(scene.runs).containsExactly("bob 1", "bob cancelled");
+    }
+
+    @Test
+    void cancelEndsTheJobOfADeadWorker() {
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, LONG);
+        bob.kill();
+
+        assertThat(job.cancel()).isTrue();
+        assertFails("cancelled", job);
+    }
+
+    @Test
+    void backoffDoublesUnlessTheHandlerNamesADelay() {
+        List<Double> seconds = new ArrayList<>();
+        scene.work(bob, job -> {
+            seconds.add(time.nanos() / 1e9);
+            throw job.attempt() == 3 ? JobFailureException.retryAfter(MOMENT, "later", "") : new CallException("flaky", "");
+        });
+        JobHandle job = scene.submit(JOB.backoff(Duration.ofSeconds(20)).attempts(4));
+        assertFails("flaky", job);
+
+        assertThat(seconds.get(1) - seconds.get(0)).isBetween(15.0, 25.1);
+        assertThat(seconds.get(2) - seconds.get(1)).isBetween(30.0, 50.1);
+        assertThat(seconds.get(3) - seconds.get(2)).isBetween(3.0, 3.1);
+        assertThat(job.details().errors()).extracting(JobDetails.AttemptError::code).containsExactly("flaky", "flaky", "later", "flaky");
+    }
+
+    @Test
+    void stepOutlastsItsWorkerAndTheLog() {
+        Function<SimulatedPeer, JobHandler> handler = peer -> job -> {
+            job.reply(job.step("name", () -> peer.name));
+            job.sleep("nap", LONG);
+        };
+        JobHandle job = scene.submit(JOB.attempts(1));
+        scene.work(bob, handler.apply(bob));
+        bob.kill();
+        scene.trim();
+        scene.work(carol, handler.apply(carol));
+
+        assertThat(job.await(LONG).text()).isEqualTo("bob");
+    }
+
+    @Test
+    void missedTicksMakeOneJob() {
+        scene.jobs(alice).schedule("clock", "* * * * *", ZoneId.of("UTC"), JOB);
+        time.pass(LONG);
+        scene.work(bob, Duration.ZERO);
+        scene.work(carol, Duration.ZERO);
+        assertThat(scene.runs).hasSize(1);
+        time.pass(LONG);
+        assertThat(scene.runs).hasSize(11);
+    }
+
+    @Test
+    void rateLimitOfAWorkerWithAWrongClockDoesNotStopOthers() {
+        ServiceOffer offer = ServiceOffer.named("work").rateLimit(1, MOMENT);
+        bob.process().setClockError(Duration.ofDays(1));
+        scene.jobs(bob).work(offer, job -> {});
+        scene.submit(JOB).await(MOMENT);
+        bob.kill();
+        scene.jobs(carol).work(offer, job -> {});
+
+        assertThat(scene.submit(JOB).await(MINUTE).worker()).isEqualTo(carol.endpoint());
+    }
+
+    @Test
+    void restoreKeepsTheJobsOfItsBackupAndEndsTheWaitsForOthers() {
+        JobHandle saved = scene.submit(JOB.text("saved"));
+        scene.trim();
+        scene.storage.copy();
+        JobHandle lost = scene.submit(JOB);
+        world.node.bus().restart();
+        scene.storage.restore();
+        scene.work(bob, MOMENT);
+
+        assertThat(saved.await(MINUTE).text()).isEqualTo("saved");
+        assertFails("expired", lost);
+    }
+}

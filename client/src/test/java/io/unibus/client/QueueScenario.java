@@ -1,0 +1,312 @@
+package io.unibus.client;
+
+import java.util.ArrayList;
+import java.time.Duration;
+import java.util.HashSet;
+import io.unibus.client.job.JobHandle;
+import java.util.LinkedHashMap;
+import java.util.Set;
+import io.unibus.client.job.JobQueue;
+import java.util.function.Consumer;
+import java.util.Objects;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.List;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobRequest;
+/** The faults that one seed chooses for a queue under a {@link QueueWorkload}, and the judgement of what its programs saw. Used once. */
+final class QueueScenario {
+    private static final int STEPS = 50;
+    private static final Duration MOMENT = Duration.ofMillis(20);
+    private static final Duration LONGEST_FAULT = Duration.ofSeconds(60);
+
+    /** Short, so that sweeps make a cut every half minute. */
+    private static final Duration MAX_AGE = Duration.ofMinutes(2);
+
+    private final SimulatedWorld world;
+    private final SimulatedTime time;
+    private final SimulatedRoom room;
+    private final SimulatedQueue storage;
+    private final QueueWorkload load;
+    private final List<String> broken = new ArrayList<>();
+    private final QueueJudge judge = new QueueJudge(MAX_AGE, broken);
+    private final Map<String, Consumer<SimulatedPeer>> faults = new LinkedHashMap<>();
+
+    /** True if no fault can cost a lease or delay a take, so that each job must follow its plan. */
+    private final boolean isMild;
+
+    /** The runs whose handlers could not be stopped in time, and those that had a reason to stop them. */
+    private final Set<SimulatedProcess> frozen = new HashSet<>();
+
+    private final Set<SimulatedProcess> stopped = new HashSet<>();
+    private long copiedAt;
+    private long restoredAt;
+
+    /** The oldest position of the log when all waits had ended. */
+    private long firstKept;
+
+    QueueScenario(long seed) {
+        this.world = new SimulatedWorld(seed);
+        this.time = world.time;
+        this.room = world.addQueue(MAX_AGE);
+        this.storage = world.node.queue(room);
+        this.load = new QueueWorkload(time, room);
+        this.isMild = seed % 4 == 0;
+        chooseFaults(seed % 4 == 3);
+    }
+
+    List<String> trace() {
+        return time.trace();
+    }
+
+    /** Returns the records, verdicts and faults that have occurred. */
+    Set<String> covered() {
+        return judge.covered;
+    }
+
+    private void chooseFaults(boolean restores) {
+        faults.put("trim", peer -> storage.trim(time.random().nextInt(2)));
+        faults.put("rekey", peer -> world.rekey(room));
+        faults.put("replay", peer -> replay());
+        faults.put("stop", this::stop);
+        faults.put("newcomer", peer -> {
+            if (world.peers.size() == 3) {
+                start(world.invite(room, "dave"));
+            }
+        });
+        if (!isMild) {
+            faults.put("kill", this::kill);
+            faults.put("freeze", this::freeze);
+            faults.put("outage", this::isolate);
+            faults.put("bad network", this::disturb);
+            faults.put("lag", this::lag);
+            faults.put("removal", peer -> remove(world.carol));
+            faults.put("wrong clock", peer -> peer.process().setClockError(time.upTo(Duration.ofMinutes(6)).minusMinutes(3)));
+        }
+        if (restores) {
+            faults.put("restore", peer -> restoreLater());
+        }
+    }
+
+    /** Plays the scenario, and returns the promises that were broken. */
+    List<String> play() {
+        try (SimulatedThreads threads = time.useThreads()) {
+            world.peers.forEach(this::start);
+            String patient = queueOf(world.carol).submit(JobRequest.to("limited").text("next month").delay(Duration.ofDays(30))).id();
+            load.schedule(world.bob);
+            for (int step = 0; step < STEPS; step++) {
+                act(time.oneOf(members()));
+                time.pass(time.upTo(time.oneOf(List.of(MOMENT, MOMENT, Duration.ofSeconds(1), QueueWorkload.LEASE))));
+            }
+            settle();
+            check(threads.blocked() == 0, "a thread still waits");
+            judgeReaders(patient);
+            new QueueReplay(room, world.alice.identity).run(judge);
+            judge.courses.forEach((id, course) -> check(course.isOpen == id.toString().equals(patient), id + " has not ended, or too early"));
+            load.accepted.forEach(this::judgeOutcome);
+            judgeHandlers();
+            return broken.stream().distinct().toList();
+        }
+    }
+
+    private List<SimulatedPeer> members() {
+        return world.peers.stream().filter(peer -> room.hasMember(peer.endpoint())).toList();
+    }
+
+    private JobQueue queueOf(SimulatedPeer peer) {
+        return peer.in(room).jobs();
+    }
+
+    private void act(SimulatedPeer peer) {
+        if (!peer.isStarted()) {
+            start(peer);
+        } else if (time.chance(0.45)) {
+            Map.Entry<String, Consumer<SimulatedPeer>> fault = time.oneOf(List.copyOf(faults.entrySet()));
+            peer.note("draws the fault: " + fault.getKey());
+            covered().add(fault.getKey());
+            fault.getValue().accept(peer);
+        } else if (time.chance(0.6)) {
+            load.submit(peer);
+        } else if (time.chance(0.8)) {
+            load.control(peer);
+        } else if (time.chance(0.7)) {
+            load.schedule(peer);
+        } else {
+            load.flood(peer);
+        }
+    }
+
+    private void start(SimulatedPeer peer) {
+        peer.network.heal();
+        peer.start();
+        check(time.passUntil(() -> peer.canUse(room), LONGEST_FAULT), peer.name + " cannot open the queue");
+        load.work(peer);
+    }
+
+    private void stop(SimulatedPeer peer) {
+        stopped.add(peer.process());
+        peer.stop();
+        start(peer);
+    }
+
+    private void kill(SimulatedPeer peer) {
+        frozen.add(peer.process());
+        peer.kill();
+    }
+
+    private void freeze(SimulatedPeer peer) {
+        frozen.add(peer.process());
+        peer.process().pause();
+        time.after(time.upTo(LONGEST_FAULT), peer.process()::resume);
+    }
+
+    private void isolate(SimulatedPeer peer) {
+        world.cut(peer);
+        peer.network.reachesBus = false;
+        peer.network.requestFailure = time.oneOf(List.of(0.0, 1.0));
+        time.after(time.upTo(LONGEST_FAULT), peer.network::heal);
+    }
+
+    private void disturb(SimulatedPeer peer) {
+        List<Double> shares = List.of(0.0, 0.3, 1.0);
+        peer.network.storageLoss = time.oneOf(shares);
+        peer.network.deliveryLoss = time.oneOf(shares);
+        peer.network.repetition = time.oneOf(shares);
+        peer.network.requestFailure = time.oneOf(shares);
+        peer.network.longestDelay = time.upTo(time.chance(0.3) ? Duration.ofSeconds(1) : MOMENT);
+        time.after(time.upTo(LONGEST_FAULT), peer.network::heal);
+    }
+
+    /** Lets a peer write but not read, until the log is trimmed ahead of it. */
+    private void lag(SimulatedPeer peer) {
+        peer.network.deliveryLoss = 1;
+        peer.network.requestFailure = 1;
+        time.after(time.upTo(LONGEST_FAULT), () -> {
+            storage.trim(0);
+            peer.network.heal();
+        });
+    }
+
+    private void replay() {
+        world.node.bus().store(room, "replay-" + time.nanos(), time.oneOf(room.history().entries()).frame().bytes());
+    }
+
+    private void remove(SimulatedPeer peer) {
+        if (room.hasMember(peer.endpoint())) {
+            stopped.add(peer.process());
+            world.remove(room, peer);
+        }
+    }
+
+    private void restoreLater() {
+        if (copiedAt == 0) {
+            copiedAt = time.nanos();
+            storage.copy();
+            time.after(time.upTo(LONGEST_FAULT), () -> {
+                world.node.bus().restart();
+                storage.restore();
+                restoredAt = time.nanos();
+            });
+        }
+    }
+
+    private void settle() {
+        time.pass(LONGEST_FAULT);
+        members().stream().filter(peer -> !peer.isStarted()).forEach(this::start);
+        world.settle();
+        queueOf(world.alice).unschedule("clock");
+        for (int round = 0; round < 20 && openJobsOf(world.alice).size() > 1; round++) {
+            time.pass(LONGEST_FAULT);
+        }
+        time.pass(QueueWorkload.LEASE);
+    }
+
+    private List<String> openJobsOf(SimulatedPeer peer) {
+        return queueOf(peer).list().stream().filter(job -> job.state() != JobInfo.State.FAILED).map(JobInfo::id).toList();
+    }
+
+    /** Requires that all have the job for next month, also a newcomer who starts from a checkpoint in a new epoch. */
+    private void judgeReaders(String patient) {
+        firstKept = room.history().first();
+        storage.trim(0);
+        world.rekey(room);
+        SimulatedPeer newcomer = world.invite(room, "erin");
+        start(newcomer);
+        members().forEach(peer -> check(openJobsOf(peer).equals(List.of(patient)), peer.name + " has other open jobs"));
+        check(queueOf(newcomer).find(patient).flatMap(JobHandle::request).isPresent(), "the waiting job has lost its content");
+        for (SimulatedPeer peer : world.peers) {
+            peer.faults.forEach(fault -> broken.add(peer.name + " " + fault));
+            check(peer.falseCheckpoints.isEmpty(), peer.name + " calls an honest checkpoint false");
+        }
+    }
+
+    private void judgeOutcome(QueueWorkload.Accepted accepted) {
+        String id = accepted.job().id();
+        check(accepted.outcome().isDone() || !accepted.run().isRunning(), id + " is still awaited");
+        // A client may learn of the restore only when its own fault has ended.
+        boolean mayPrecedeRestore = restoredAt > 0 && accepted.at() < restoredAt + LONGEST_FAULT.toNanos();
+        QueueJudge.Course course = judge.courses.get(QueueId.parse(id));
+        if (course == null) {
+            check(mayPrecedeRestore && accepted.at() >= copiedAt, id + " was accepted and is lost");
+            return;
+        }
+        String seen = accepted.outcome().getNow("");
+        boolean isExcused = switch (seen) {
+            case "" -> stopped.contains(accepted.run()) || !accepted.run().isRunning();
+            case CallException.EXPIRED -> course.endPosition < firstKept;
+            default -> false;
+        };
+        check(course.outcomes.contains(seen) || isExcused || mayPrecedeRestore, id + " has the outcomes " + course.outcomes + " and '" + seen + "'");
+    }
+
+    private void judgeHandlers() {
+        if (restoredAt > 0) {
+            return; // a restored queue runs again what it has lost
+        }
+        load.stepValues.forEach((id, values) -> check(values.size() == 1, "a step of " + id + " has two values"));
+        load.interrupted.forEach(start -> check(
+                stopped.contains(start.run()) || start.plan() == QueueWorkload.Plan.STUCK || load.controlled.contains(start.job().id()) || courseOf(start).wasEvicted || (start.group().isPresent() && !isMild),
+                start.job() + " was interrupted without a reason"));
+        Map<String, QueueWorkload.Start> latest = new HashMap<>();
+        for (QueueWorkload.Start start : load.starts) {
+            start.group().filter(group -> !frozen.contains(start.run())).map(group -> latest.put(group, start))
+                    .ifPresent(before -> check(before.end().getNow(0L) <= start.at(), start.job() + " ran beside another of its group"));
+        }
+        for (int i = 1; i < judge.ticks.size(); i++) {
+            long gap = judge.ticks.get(i) - judge.ticks.get(i - 1);
+            check(isMild ? gap == QueueWorkload.TICK.toMillis() : gap > 0, "two ticks are " + gap + " ms apart");
+        }
+        if (isMild) {
+            judgePlans();
+            judgeRate();
+        }
+    }
+
+    private void judgePlans() {
+        for (QueueWorkload.Start start : load.starts) {
+            QueueJudge.Course course = courseOf(start);
+            boolean isAsPlanned = start.job().attempt() <= start.plan().attempts && course.outcomes.size() == 1 && course.outcomes.get(0).startsWith(start.plan().outcome);
+            check(!course.wasEvicted, start.job() + " was evicted, and not handed back");
+            check(isAsPlanned || load.controlled.contains(start.job().id()), start.job() + " of " + start.plan() + " has the outcomes " + course.outcomes);
+        }
+    }
+
+    private void judgeRate() {
+        List<Long> times = load.starts.stream().filter(start -> start.job().service().equals("limited")).map(QueueWorkload.Start::at).toList();
+        for (int i = QueueWorkload.STARTS; i < times.size(); i++) {
+            // The limit counts takes, and a handler begins a little later.
+            check(times.get(i) - times.get(i - QueueWorkload.STARTS) > QueueWorkload.PERIOD.minusSeconds(1).toNanos(), "the rate limit was passed");
+        }
+    }
+
+    private QueueJudge.Course courseOf(QueueWorkload.Start start) {
+        return Objects.requireNonNull(judge.courses.get(QueueId.parse(start.job().id())), "a job ran that the log does not have");
+    }
+
+    private void check(boolean holds, String otherwise) {
+        if (!holds) {
+            broken.add(otherwise);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.unibus.client;
+
+import java.util.ArrayList;
+import java.time.Duration;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobHandle;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.List;
+import io.unibus.client.job.JobRequest;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.unibus.client.job.JobQueue;
+/** A queue in simulated time whose three members are started. Closed by the test, which fails if a client had a fault. */
+final class QueueScene implements AutoCloseable {
+    static final Duration MOMENT = Duration.ofSeconds(3);
+    static final Duration LONG = Duration.ofMinutes(10);
+    static final Duration MAX_AGE = Duration.ofMinutes(20);
+    static final JobRequest JOB = JobRequest.to("work").lease(Duration.ofSeconds(30));
+
+    final SimulatedWorld world = new SimulatedWorld(1);
+    final SimulatedRoom room = world.addQueue(MAX_AGE);
+    final SimulatedQueue storage = world.node.queue(room);
+
+    /** The beginnings and the interruptions of the handlers that take their time. */
+    final List<String> runs = new ArrayList<>();
+
+    private final SimulatedThreads threads = world.time.useThreads();
+
+    QueueScene() {
+        world.start(world.peers);
+    }
+
+    JobQueue jobs(SimulatedPeer peer) {
+        return peer.in(room).jobs();
+    }
+
+    /** Submits a job as Alice. */
+    JobHandle submit(JobRequest request) {
+        return jobs(world.alice).submit(request);
+    }
+
+    /** Starts a worker that echoes each job after some time. */
+    void work(SimulatedPeer peer, Duration length) {
+        SimulatedProcess process = peer.process();
+        work(peer, job -> {
+            runs.add(peer.name + " " + job.attempt());
+            try {
+                boolean unused = process.await(() -> false, length);
+            } catch (ClientClosedException e) {
+                runs.add(peer.name + " " + job.cancellation().orElseThrow(() -> e).code());
+                throw e;
+            }
+            job.reply(job.type(), job.bytes());
+        });
+    }
+
+    void work(SimulatedPeer peer, JobHandler handler) {
+        jobs(peer).work("work", handler);
+        world.time.pass(MOMENT);
+    }
+
+    SimulatedPeer started(SimulatedPeer peer) {
+        world.start(List.of(peer));
+        return peer;
+    }
+
+    void isolate(SimulatedPeer peer) {
+        peer.network.reachesBus = false;
+        peer.network.requestFailure = 1;
+        world.cut(peer);
+    }
+
+    /** Waits for the next checkpoint, and trims the log up to it. */
+    void trim() {
+        long end = room.history().last();
+        assertThat(world.time.passUntil(() -> storage.checkpoints().stream().anyMatch(one -> one.position() >= end), LONG)).isTrue();
+        storage.trim(0);
+    }
+
+    static void assertFails(String code, JobHandle job) {
+        assertThatThrownBy(() -> job.await(LONG)).isInstanceOfSatisfying(CallException.class, error -> assertThat(error.code()).isEqualTo(code));
+    }
+
+    @Override
+    public void close() {
+        try (threads) {
+            assertThat(world.peers).flatMap(peer -> peer.faults).isEmpty();
+        }
+    }
+}

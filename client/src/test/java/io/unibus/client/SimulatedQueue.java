@@ -1,0 +1,132 @@
+package io.unibus.client;
+
+import java.util.ArrayList;
+import java.util.stream.Collectors;
+import io.unibus.protocol.internal.queue.ManifestHead;
+import io.unibus.protocol.Endpoint;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.protocol.internal.queue.QueueSizes;
+import io.unibus.protocol.internal.queue.CheckpointUpload;
+import java.net.http.HttpRequest;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.io.ByteArrayOutputStream;
+import java.util.HexFormat;
+import java.util.HashMap;
+import io.unibus.protocol.digest.Sha256Digest;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.util.Map;
+import java.util.List;
+import java.io.ByteArrayInputStream;
+import io.unibus.client.internal.queue.record.QueueId;
+import java.net.http.HttpResponse;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Optional;
+import io.unibus.client.FakeRoutes.Answer;
+import io.unibus.client.FakeRoutes.Request;
+/** What the simulated node has of a queue beside its log: checkpoints of one part each, and kept frames. It trims the log. */
+final class SimulatedQueue {
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Upload(StoredCheckpoint name, List<Long> pins, byte[] bytes) {}
+
+    private final SimulatedTime time;
+    private final SimulatedHistory log;
+    private final long logBytes;
+    private List<Upload> uploads = new ArrayList<>();
+    private Map<Long, StoredFrame> kept = new HashMap<>();
+    private List<Upload> copiedUploads = List.of();
+    private Map<Long, StoredFrame> copiedKept = Map.of();
+
+    /** The answer when a single frame is requested, with which a node can lie. */
+    Function<StoredFrame, Optional<StoredFrame>> shown = Optional::of;
+
+    SimulatedQueue(SimulatedTime time, SimulatedRoom room) {
+        this.time = time;
+        this.log = room.history();
+        this.logBytes = QueueSizes.of(room.policy().history().orElseThrow()).logBytes();
+        log.limitTo(logBytes);
+    }
+
+    List<StoredCheckpoint> checkpoints() {
+        return uploads.stream().map(Upload::name).toList();
+    }
+
+    /** Returns all that the node has stored. */
+    List<byte[]> stored() {
+        return Stream.concat(uploads.stream().map(Upload::bytes), log.everStored().stream().map(entry -> entry.frame().bytes())).toList();
+    }
+
+    HttpResponse<byte[]> answer(HttpRequest sent, Request request) {
+        if (request.path().get(2).equals("frames")) {
+            return frames(sent, request.query().substring("positions=".length()));
+        }
+        if (request.method().equals("POST")) {
+            return InProcessResponse.of(sent, store(request.caller(), request.body()), Map.of());
+        }
+        List<String> names = checkpoints().stream().map(StoredCheckpoint::name).toList();
+        if (request.path().size() == 3) {
+            return InProcessResponse.of(sent, Answer.object(200, json -> json.strings("checkpoints", names)), Map.of());
+        }
+        int index = names.indexOf(request.path().get(3));
+        if (index < 0) {
+            return InProcessResponse.of(sent, Answer.problem(404, "checkpoint-not-found"), Map.of());
+        }
+        byte[] bytes = uploads.get(index).bytes();
+        return InProcessResponse.of(sent, new Answer(200, CheckpointUpload.MEDIA_TYPE, bytes), Map.of(CheckpointUpload.ID_HEADER, QueueId.digestOf(bytes), CheckpointUpload.SIZE_HEADER, bytes.length));
+    }
+
+    private HttpResponse<byte[]> frames(HttpRequest sent, String list) {
+        List<Long> positions = Stream.of(list.split(",", -1)).map(Long::valueOf).toList();
+        ByteArrayOutputStream records = new ByteArrayOutputStream();
+        positions.forEach(position -> frame(position).flatMap(shown).map(SimulatedNode::encode).ifPresent(records::writeBytes));
+        return InProcessResponse.of(sent, new Answer(200, "application/vnd.unibus.history", records.toByteArray()), Map.of("Unibus-Through-Sequence", Collections.max(positions)));
+    }
+
+    private Optional<StoredFrame> frame(long position) {
+        return position >= log.first() && position <= log.last() ? Optional.of(log.entries().get((int) position - 1).frame()) : Optional.ofNullable(kept.get(position));
+    }
+
+    private Answer store(Endpoint uploader, byte[] bytes) {
+        List<Long> pins = new ArrayList<>();
+        ManifestHead head = ManifestHead.read(new ByteArrayInputStream(bytes), Integer.MAX_VALUE, pins::add);
+        Optional<String> digest = frame(head.position()).map(frame -> HexFormat.of().formatHex(Sha256Digest.of(frame.bytes())));
+        if (head.position() < log.first() || !digest.equals(Optional.of(head.frameDigest()))) {
+            return Answer.problem(409, "checkpoint-stale");
+        }
+        StoredCheckpoint name = new StoredCheckpoint(head.position(), head.digest(), uploader);
+        if (!checkpoints().contains(name)) {
+            time.note("the node has a checkpoint at " + name.position());
+            uploads.add(new Upload(name, pins, bytes));
+            uploads.sort(Comparator.comparingLong(upload -> upload.name().position()));
+        }
+        if (log.bytes() > logBytes * 3 / 4) {
+            trim(uploads.size() / 2);
+        }
+        return new Answer(204, "text/plain", new byte[0]);
+    }
+
+    /** Purges the log up to a checkpoint that has at most this many newer ones, and keeps the frames that the newest pins. */
+    void trim(int newer) {
+        if (uploads.isEmpty()) {
+            return;
+        }
+        long base = uploads.get(Math.max(0, uploads.size() - 1 - newer)).name().position();
+        kept = uploads.get(uploads.size() - 1).pins().stream().filter(pin -> pin <= base).flatMap(pin -> frame(pin).stream()).collect(Collectors.toMap(StoredFrame::position, frame -> frame));
+        uploads.removeIf(upload -> upload.name().position() < base);
+        log.trimTo((int) (log.last() - base));
+    }
+
+    void copy() {
+        log.copy();
+        copiedUploads = List.copyOf(uploads);
+        copiedKept = kept;
+    }
+
+    /** Goes back to the last {@link #copy}. */
+    void restore() {
+        log.restore();
+        uploads = new ArrayList<>(copiedUploads);
+        kept = copiedKept;
+    }
+}

@@ -1,0 +1,109 @@
+package io.unibus.client.internal.queue.ledger;
+
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.protocol.FuzzCases;
+import io.unibus.protocol.MalformedException;
+import io.unibus.client.internal.queue.record.QueueInput;
+import java.util.List;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.unibus.protocol.DamagedBytes;
+import org.junit.jupiter.api.Test;
+import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.protocol.frame.FrameRefusedException;
+import java.util.stream.IntStream;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Arrays;
+import java.util.function.Function;
+import java.util.Random;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+/** Tests damaged batches, states and checkpoints. {@code -Dunibus.fuzz.queue=N} for more than the usual 5,000 cases of each. */
+final class QueueFuzzTest {
+    private static final String PROPERTY = "unibus.fuzz.queue";
+    private static final int CASES = 5_000;
+
+    private final QueueSamples samples = new QueueSamples();
+    private int accepted;
+
+    @Test
+    void damagedBatchIsRefusedOrLeadsToAStateThatDecodes() {
+        int cases = FuzzCases.run(PROPERTY, CASES, random -> parse(samples.message.bytes(), random, QueueSamples::decode).ifPresent(batch -> {
+            TestLog log = new TestLog();
+            log.apply(batch);
+            goOn(log, random);
+        }));
+        assertThat(accepted).isBetween(cases / 20, cases / 2);
+    }
+
+    @Test
+    void madeUpStateIsRefusedOrTheRulesWorkOnIt() {
+        int cases = FuzzCases.run(PROPERTY, CASES, random -> parse(samples.cut.state(), random, TestLog::decode).ifPresent(ledger -> {
+            TestLog log = new TestLog();
+            log.ledger = ledger;
+            goOn(log, random);
+        }));
+        assertThat(accepted).isBetween(cases / 20, cases / 2);
+    }
+
+    /** Damages bytes and parses them. Half of the cases get one small number, which often leaves them well-formed. */
+    private <T> Optional<T> parse(byte[] bytes, Random random, Function<byte[], T> parser) {
+        byte[] changed = bytes.clone();
+        changed[random.nextInt(bytes.length)] = (byte) random.nextInt(4);
+        try {
+            T parsed = parser.apply(random.nextBoolean() ? changed : DamagedBytes.of(bytes, random));
+            accepted++;
+            return Optional.of(parsed);
+        } catch (MalformedException e) {
+            assertThat(e.getMessage()).hasSizeLessThan(400);
+            return Optional.empty();
+        }
+    }
+
+    private static void goOn(TestLog log, Random random) {
+        RandomBatches batches = new RandomBatches(log, random);
+        for (int batch = 0; batch < 15; batch++) {
+            log.apply(batches.next());
+        }
+        LedgerSnapshot cut = log.write(TestLog.CAROL, new QueueRecord.Sweep()).cut().orElseThrow();
+        assertThat(TestLog.decode(cut.state()).state().space.weight()).isEqualTo(log.state().space.weight());
+    }
+
+    @Test
+    void damagedCheckpointDoesNotOpen() {
+        byte[] sealed = samples.seal(samples.cut.state(), 2);
+        FuzzCases.run(PROPERTY, CASES, random -> {
+            byte[] damaged = DamagedBytes.of(sealed, random);
+            if (!Arrays.equals(sealed, damaged)) {
+                assertThatThrownBy(() -> samples.open(damaged)).isInstanceOfAny(MalformedException.class, FrameRefusedException.class);
+            }
+        });
+    }
+
+    @Test
+    void stateThatIsCutShortDoesNotDecode() {
+        byte[] state = samples.cut.state();
+        IntStream.range(0, state.length).forEach(length -> assertThatThrownBy(() -> TestLog.decode(Arrays.copyOf(state, length))).isInstanceOf(MalformedException.class));
+    }
+
+    @Test
+    void partsOpenOnlyInTheirOrderAndSession() throws FrameRefusedException {
+        byte[] state = new byte[300_000];
+        List<byte[]> parts = twoPartsOf(samples.seal(state, 2));
+        byte[] foreign = twoPartsOf(samples.seal(state, 3)).get(1);
+
+        assertThat(open(parts)).isEqualTo(state);
+        assertThat(List.of(List.of(parts.get(1), parts.get(0)), List.of(parts.get(0), parts.get(0)), List.of(parts.get(0), foreign), List.of(samples.frame)))
+                .allSatisfy(mixed -> assertThatThrownBy(() -> open(mixed)).isInstanceOf(MalformedException.class));
+    }
+
+    private static List<byte[]> twoPartsOf(byte[] sealed) {
+        QueueInput in = new QueueInput(ByteBuffer.wrap(sealed));
+        return List.of(in.bytes(), in.bytes());
+    }
+
+    private byte[] open(List<byte[]> parts) throws FrameRefusedException {
+        QueueOutput out = new QueueOutput();
+        parts.forEach(out::bytes);
+        return samples.open(out.toBytes());
+    }
+}
