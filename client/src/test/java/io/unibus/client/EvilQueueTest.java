@@ -1,48 +1,56 @@
 package io.unibus.client;
 
-import io.unibus.protocol.Epoch;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import io.unibus.client.internal.queue.log.CheckpointCodec;
-import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.protocol.frame.FrameHeader;
-import io.unibus.client.internal.http.HttpQueueStorage;
-import io.unibus.client.job.JobHandle;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.queue.ledger.QueueLedger;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Set;
-import io.unibus.client.internal.queue.record.QueueRecord;
-import java.util.stream.Stream;
-import io.unibus.protocol.frame.FrameMessage;
-import org.junit.jupiter.api.AfterEach;
-import io.unibus.protocol.frame.MessageType;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.unibus.client.internal.queue.record.QueueContent;
-import io.unibus.protocol.frame.FrameSealer;
-import java.nio.charset.StandardCharsets;
-import java.util.Map;
-import io.unibus.protocol.frame.FrameRefusal;
-import java.util.List;
-import io.unibus.client.internal.queue.record.QueueId;
-import io.unibus.client.internal.queue.record.QueueRecordCodec;
-import io.unibus.client.job.JobInfo;
-import io.unibus.protocol.chain.ChainState;
-import io.unibus.client.internal.queue.record.JobTerms;
-import io.unibus.client.internal.queue.record.WriterId;
-import java.util.Optional;
-import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.ledger.LedgerSnapshot;
-import io.unibus.client.job.JobRequest;
 import static io.unibus.client.QueueScene.JOB;
 import static io.unibus.client.QueueScene.LONG;
 import static io.unibus.client.QueueScene.MOMENT;
 import static io.unibus.client.QueueScene.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.internal.http.HttpQueueStorage;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.ledger.LedgerSnapshot;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.log.CheckpointCodec;
+import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.Epoch;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.frame.FrameHeader;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.frame.FrameRefusal;
+import io.unibus.protocol.frame.FrameSealer;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** Tests what a simulated node and Carol, a dishonest member, can do to a queue. */
 final class EvilQueueTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
-    private static final QueueRecord.Submit FORGED = new QueueRecord.Submit(new JobTerms("work", 30_000, 1, 0, "", ""), 0, 0, 1, Map.of(), new QueueContent(MessageType.TEXT, new byte[0]));
+    private static final QueueRecord.Submit FORGED = new QueueRecord.Submit(
+            new JobTerms("work", 30_000, 1, 0, "", ""),
+            0,
+            0,
+            1,
+            Map.of(),
+            new QueueContent(MessageType.TEXT, new byte[0]));
 
     private final QueueScene scene = new QueueScene();
     private final SimulatedWorld world = scene.world;
@@ -64,11 +72,17 @@ final class EvilQueueTest {
     }
 
     private static FrameMessage batchOf(SimulatedPeer claimed, QueueRecord... records) {
-        return QueueBatch.encode(new WriterId(claimed.endpoint(), 1), 1, QueueCut.FIRST, Stream.of(records).map(QueueRecordCodec::encode).toList());
+        return QueueBatch.encode(
+                new WriterId(claimed.endpoint(), 1),
+                1,
+                QueueCut.FIRST,
+                Stream.of(records).map(QueueRecordCodec::encode).toList());
     }
 
     private byte[] frameOf(SimulatedPeer claimed, QueueRecord... records) {
-        return carolAs(claimed).seal(List.of(batchOf(claimed, records)), world.time.instant(), firstChain).array();
+        return carolAs(claimed)
+                .seal(List.of(batchOf(claimed, records)), world.time.instant(), firstChain)
+                .array();
     }
 
     private void append(byte[] frame) {
@@ -86,13 +100,18 @@ final class EvilQueueTest {
         while (ledger.state().position() < room.history().last() - 1) {
             ledger.apply(new byte[0], Optional.empty());
         }
-        QueueBatch batch = QueueBatch.decode(batchOf(alice, records), alice.endpoint(), firstChain.head().number(), world.time.instant().toEpochMilli());
+        QueueBatch batch = QueueBatch.decode(
+                batchOf(alice, records),
+                alice.endpoint(),
+                firstChain.head().number(),
+                world.time.instant().toEpochMilli());
         return ledger.apply(lastFrame().bytes(), Optional.of(batch)).cut().orElseThrow();
     }
 
     private void upload(LedgerSnapshot cut, SimulatedPeer claimed) {
         byte[] sealed = CheckpointCodec.seal(cut.state(), carolAs(claimed), world.time.instant(), firstChain);
-        new HttpQueueStorage(world.node.http(claimed.endpoint(), claimed.network), room.id()).store(cut.manifest(), sealed);
+        new HttpQueueStorage(world.node.http(claimed.endpoint(), claimed.network), room.id())
+                .store(cut.manifest(), sealed);
     }
 
     @Test
@@ -103,7 +122,9 @@ final class EvilQueueTest {
         scene.submit(JobRequest.to("secret").key("secret").group("secret"));
         scene.trim();
 
-        assertThat(scene.storage.stored()).isNotEmpty().noneMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains("secret"));
+        assertThat(scene.storage.stored())
+                .isNotEmpty()
+                .noneMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains("secret"));
     }
 
     @Test
@@ -118,7 +139,9 @@ final class EvilQueueTest {
         List.of(changed, frameOf(alice, FORGED), genuine).forEach(this::append);
 
         assertThat(scene.runs).containsExactly("bob 1");
-        assertThat(bob.refusals).extracting(RefusedFrame::reason).contains(FrameRefusal.DOES_NOT_OPEN, FrameRefusal.SIGNATURE_WRONG);
+        assertThat(bob.refusals)
+                .extracting(RefusedFrame::reason)
+                .contains(FrameRefusal.DOES_NOT_OPEN, FrameRefusal.SIGNATURE_WRONG);
     }
 
     @Test
@@ -138,8 +161,14 @@ final class EvilQueueTest {
         JobHandle job = scene.submit(JOB);
         scene.work(bob, MINUTE);
         QueueId id = QueueId.parse(job.id());
-        long lastBatch = replay.batchOf(room.history().entries().get((int) room.history().last() - 1)).number();
-        append(frameOf(carol, new QueueRecord.Evict(id, 1, lastBatch), new QueueRecord.Take("work", 1, Set.of(), 0, 0), new QueueRecord.Done(id, 2, FORGED.content())));
+        long lastBatch = replay.batchOf(
+                        room.history().entries().get((int) room.history().last() - 1))
+                .number();
+        append(frameOf(
+                carol,
+                new QueueRecord.Evict(id, 1, lastBatch),
+                new QueueRecord.Take("work", 1, Set.of(), 0, 0),
+                new QueueRecord.Done(id, 2, FORGED.content())));
 
         assertThat(job.await(MOMENT).worker()).isEqualTo(carol.endpoint());
     }
@@ -184,12 +213,13 @@ final class EvilQueueTest {
         upload(madeUp(new QueueRecord.Sweep()), carol);
         scene.storage.trim(0);
         assertThat(scene.jobs(bob).list()).isEmpty();
+        bob.stop();
         alice.process().resume();
         world.time.pass(MINUTE);
 
         assertThat(alice.falseCheckpoints).containsExactly(Optional.of(carol.endpoint()));
-        bob.stop();
-        assertThat(scene.jobs(scene.started(bob)).find(job.id()).orElseThrow().request()).isEmpty();
+        assertThat(scene.jobs(scene.started(bob)).find(job.id()).orElseThrow().request())
+                .isEmpty();
     }
 
     @Test
@@ -223,9 +253,11 @@ final class EvilQueueTest {
         JobHandle job = scene.submit(JOB.text("genuine"));
         long position = lastFrame().position();
         JobHandle other = scene.submit(JOB.text("other"));
-        StoredFrame swapped = new StoredFrame(position, lastFrame().storedAt(), "", lastFrame().bytes());
+        StoredFrame swapped = new StoredFrame(
+                position, lastFrame().storedAt(), "", lastFrame().bytes());
         scene.trim();
-        scene.storage.shown = frame -> frame.position() == position ? Optional.of(swapped).filter(any -> swaps) : Optional.of(frame);
+        scene.storage.shown =
+                frame -> frame.position() == position ? Optional.of(swapped).filter(any -> swaps) : Optional.of(frame);
         scene.work(bob, Duration.ZERO);
 
         assertFails("content-missing", job);

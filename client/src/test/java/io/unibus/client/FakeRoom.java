@@ -185,7 +185,7 @@ final class FakeRoom {
 
     /** Adds a member, signed by an owner. */
     synchronized void joinBy(Identity author, Endpoint endpoint, MemberRole role) {
-        RoomSecret secret = RoomSecret.open(key(epoch, author.endpoint()).orElseThrow(), id, epoch, author);
+        RoomSecret secret = secretOf(author);
         Map<Endpoint, SealedKey> sealed = sealed(secret, epoch, author.endpoint(), Set.of(endpoint));
         sign(author, follow(author).add(endpoint, role).keys(sealed), sealed);
     }
@@ -206,7 +206,9 @@ final class FakeRoom {
         Set<Endpoint> remaining = members.keySet().stream()
                 .filter(member -> !List.of(gone).contains(member))
                 .collect(Collectors.toSet());
-        LinkDraft draft = follow(author).rekey(secret.bytes());
+        LinkDraft draft = policy.isQueue()
+                ? follow(author).rekeyQueue(secret.bytes(), secretOf(author).bytes())
+                : follow(author).rekey(secret.bytes());
         List.of(gone).forEach(draft::remove);
         Map<Endpoint, SealedKey> sealed = sealed(secret, epoch.next(), author.endpoint(), remaining);
         sign(author, draft.keys(sealed), sealed);
@@ -277,6 +279,10 @@ final class FakeRoom {
         int begin = (int) Math.min(from - 1, all.size());
         int end = Math.min(begin + pageSize, all.size());
         return new RoomLinks(all.subList(begin, end), end < all.size());
+    }
+
+    private RoomSecret secretOf(Identity member) {
+        return RoomSecret.open(key(epoch, member.endpoint()).orElseThrow(), id, epoch, member);
     }
 
     private LinkDraft follow(Identity author) {

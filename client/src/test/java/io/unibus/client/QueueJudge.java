@@ -1,25 +1,26 @@
 package io.unibus.client;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.HashSet;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.queue.ledger.QueueLedger;
-import java.util.LinkedHashMap;
-import java.util.Set;
-import io.unibus.client.internal.queue.record.QueueRecord;
-import io.unibus.client.internal.queue.ledger.RecordVerdict;
-import java.util.Objects;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.TreeSet;
-import java.util.List;
-import io.unibus.client.internal.queue.record.QueueId;
-import java.time.Instant;
-import io.unibus.client.internal.queue.record.WriterId;
-import java.util.Optional;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.WriterId;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
 /** Holds the verdicts on a whole log against the promises. It keeps its own books, and reads nothing of the ledger's state. */
 final class QueueJudge implements QueueReplay.Observer {
     /** The course of one job. */
@@ -89,7 +90,9 @@ final class QueueJudge implements QueueReplay.Observer {
     private void requested(QueueRecord record, QueueId id, QueueBatch batch) {
         if (record instanceof QueueRecord.Submit job) {
             add(id, job);
-            job.terms().keyOf(batch.writer().sender()).map(key -> keys.put(key, courseOf(id)))
+            job.terms()
+                    .keyOf(batch.writer().sender())
+                    .map(key -> keys.put(key, courseOf(id)))
                     .ifPresent(earlier -> check(earlier.keyFreeAt <= batch.time(), "a key has made two jobs"));
         } else if (record instanceof QueueRecord.Schedule schedule) {
             schedules.put(id, schedule.job());
@@ -120,7 +123,9 @@ final class QueueJudge implements QueueReplay.Observer {
 
     private void taken(Course course, WriterId writer) {
         check(course.isOpen && course.holder.isEmpty(), "a job was taken that did not wait");
-        check(course.record.terms().group().isEmpty() || groupOf(course).indexOf(course) == 0, "a job has overtaken another of its group");
+        check(
+                course.record.terms().group().isEmpty() || groupOf(course).indexOf(course) == 0,
+                "a job has overtaken another of its group");
         course.holder = Optional.of(writer);
         course.takes++;
     }
@@ -128,8 +133,14 @@ final class QueueJudge implements QueueReplay.Observer {
     private void attempted(QueueRecord.OfAttempt record, WriterId writer, Instant now) {
         Course course = courseOf(record.job());
         check(course.holder.isPresent() && record.token() == course.takes, "an attempt has counted after its end");
-        course.holder.filter(holder -> !holder.equals(writer)).map(heard::get).ifPresent(last -> check(
-                record instanceof QueueRecord.Evict && !now.isBefore(last.plusMillis(course.record.terms().leaseMillis())), "a worker has lost a job within its lease"));
+        course.holder
+                .filter(holder -> !holder.equals(writer))
+                .map(heard::get)
+                .ifPresent(last -> check(
+                        record instanceof QueueRecord.Evict
+                                && !now.isBefore(
+                                        last.plusMillis(course.record.terms().leaseMillis())),
+                        "a worker has lost a job within its lease"));
         course.wasEvicted |= record instanceof QueueRecord.Evict;
         if (!(record instanceof QueueRecord.Step || record instanceof QueueRecord.Progress)) {
             course.holder = Optional.empty();
@@ -138,14 +149,20 @@ final class QueueJudge implements QueueReplay.Observer {
 
     private void endIfListed(QueueId id, QueueRecord record, StoredFrame frame, QueueLedger.FrameEffect effect) {
         Course course = courseOf(id);
-        effect.ended().stream().filter(job -> job.id().equals(id) && course.holder.isEmpty()).findFirst().ifPresent(job -> {
-            check(course.isOpen || course.endPosition == frame.position(), "a job has ended twice");
-            course.outcomes.add(record instanceof QueueRecord.Done done ? done.result().toPart().text() : job.code());
-            course.isOpen = false;
-            course.endPosition = frame.position();
-            course.keyFreeAt = job.status() == LedgerJob.Status.CANCELLED ? 0 : job.ended() + maxAge.toMillis();
-            groupOf(course).remove(course);
-        });
+        effect.ended().stream()
+                .filter(job -> job.id().equals(id) && course.holder.isEmpty())
+                .findFirst()
+                .ifPresent(job -> {
+                    check(course.isOpen || course.endPosition == frame.position(), "a job has ended twice");
+                    course.outcomes.add(
+                            record instanceof QueueRecord.Done done
+                                    ? done.result().toPart().text()
+                                    : job.code());
+                    course.isOpen = false;
+                    course.endPosition = frame.position();
+                    course.keyFreeAt = job.status() == LedgerJob.Status.CANCELLED ? 0 : job.ended() + maxAge.toMillis();
+                    groupOf(course).remove(course);
+                });
     }
 
     private Course courseOf(QueueId job) {

@@ -1,31 +1,33 @@
 package io.unibus.client;
 
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import java.time.Duration;
-import io.unibus.client.job.JobHandle;
-import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.job.JobFailureException;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.unibus.client.job.JobQueue;
-import java.util.function.Function;
-import io.unibus.client.job.JobHandler;
-import io.unibus.client.job.JobDetails;
-import org.junit.jupiter.api.AfterEach;
-import io.unibus.protocol.frame.MessageType;
-import java.time.ZoneId;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.unibus.client.job.JobInfo;
-import java.util.Collections;
-import java.util.Optional;
-import io.unibus.client.job.JobRequest;
-import java.util.stream.IntStream;
 import static io.unibus.client.QueueScene.JOB;
 import static io.unibus.client.QueueScene.LONG;
 import static io.unibus.client.QueueScene.MAX_AGE;
 import static io.unibus.client.QueueScene.MOMENT;
 import static io.unibus.client.QueueScene.assertFails;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
 /** Tests the promises of a queue, one fault at a time, in simulated time. Alice submits. */
 final class QueuePromisesTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -65,7 +67,9 @@ final class QueuePromisesTest {
     void fullQueueRefusesJobsUntilOneHasEnded() {
         JobRequest large = JOB.text("x".repeat(400_000));
         JobHandle first = scene.submit(large);
-        assertThatThrownBy(() -> scene.submit(large)).isInstanceOfSatisfying(ProblemException.class, e -> assertThat(e.code()).isEqualTo("queue-full"));
+        assertThatThrownBy(() -> scene.submit(large))
+                .isInstanceOfSatisfying(
+                        ProblemException.class, e -> assertThat(e.code()).isEqualTo("queue-full"));
         first.cancel();
         assertThat(scene.submit(large).info().state()).isEqualTo(JobInfo.State.WAITING);
     }
@@ -102,11 +106,12 @@ final class QueuePromisesTest {
     @Test
     void submissionIsNotRepeatedWhenItsFrameWasTrimmedUnread() {
         scene.work(bob, MOMENT);
-        scene.jobs(alice).list();
+        scene.jobs(alice).unschedule("none");
         alice.network.deliveryLoss = 1;
         alice.network.requestFailure = 1;
         assertThatThrownBy(() -> scene.submit(JOB)).isInstanceOf(OutcomeUnknownException.class);
         scene.isolate(alice);
+        bob.process().setClockError(MAX_AGE); // so that he sweeps each frame soon
         for (int cut = 0; cut < 17; cut++) {
             scene.jobs(bob).unschedule("none");
             scene.trim();
@@ -139,7 +144,9 @@ final class QueuePromisesTest {
 
     @Test
     void jobThatKillsItsWorkerSparesItsNeighbours() {
-        List<JobHandle> jobs = IntStream.range(0, 8).mapToObj(number -> scene.submit(JOB.text("job " + number).attempts(1))).toList();
+        List<JobHandle> jobs = IntStream.range(0, 8)
+                .mapToObj(number -> scene.submit(JOB.text("job " + number).attempts(1)))
+                .toList();
         for (int run = 0; run < 10 && (run == 0 || !bob.isStarted()); run++) {
             SimulatedProcess process = (run == 0 ? bob : scene.started(bob)).process();
             scene.work(bob, job -> {
@@ -152,7 +159,9 @@ final class QueuePromisesTest {
         }
 
         assertFails("abandoned", jobs.get(2));
-        assertThat(jobs).filteredOn(job -> job.info().state() == JobInfo.State.DONE).hasSize(7);
+        assertThat(jobs)
+                .filteredOn(job -> job.info().state() == JobInfo.State.DONE)
+                .hasSize(7);
     }
 
     @Test
@@ -237,7 +246,9 @@ final class QueuePromisesTest {
         List<Double> seconds = new ArrayList<>();
         scene.work(bob, job -> {
             seconds.add(time.nanos() / 1e9);
-            throw job.attempt() == 3 ? JobFailureException.retryAfter(MOMENT, "later", "") : new CallException("flaky", "");
+            throw job.attempt() == 3
+                    ? JobFailureException.retryAfter(MOMENT, "later", "")
+                    : new CallException("flaky", "");
         });
         JobHandle job = scene.submit(JOB.backoff(Duration.ofSeconds(20)).attempts(4));
         assertFails("flaky", job);
@@ -245,7 +256,9 @@ final class QueuePromisesTest {
         assertThat(seconds.get(1) - seconds.get(0)).isBetween(15.0, 25.1);
         assertThat(seconds.get(2) - seconds.get(1)).isBetween(30.0, 50.1);
         assertThat(seconds.get(3) - seconds.get(2)).isBetween(3.0, 3.1);
-        assertThat(job.details().errors()).extracting(JobDetails.AttemptError::code).containsExactly("flaky", "flaky", "later", "flaky");
+        assertThat(job.details().errors())
+                .extracting(JobDetails.AttemptError::code)
+                .containsExactly("flaky", "flaky", "later", "flaky");
     }
 
     @Test

@@ -1,24 +1,25 @@
 package io.unibus.client;
 
-import io.unibus.protocol.frame.FrameOpener;
-import io.unibus.protocol.frame.FrameMessage;
-import io.unibus.protocol.Epoch;
-import io.unibus.protocol.SealedKey;
-import io.unibus.protocol.frame.FrameHeader;
-import io.unibus.protocol.frame.EpochFrameKey;
-import io.unibus.client.internal.queue.ledger.LedgerState;
-import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.chain.LinkAction;
 import io.unibus.client.internal.http.StoredFrame;
-import java.util.Map;
-import io.unibus.protocol.chain.RoomLink;
-import java.util.HashMap;
-import java.util.Optional;
-import io.unibus.protocol.MemberRole;
-import io.unibus.protocol.frame.FrameRefusedException;
-import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Epoch;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.SealedKey;
+import io.unibus.protocol.chain.LinkAction;
+import io.unibus.protocol.chain.RoomLink;
+import io.unibus.protocol.frame.EpochFrameKey;
+import io.unibus.protocol.frame.FrameHeader;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.frame.FrameOpener;
+import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.SealedFrame;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
 /** Reads the whole log of a simulated queue with its owner's keys, also the part that was trimmed. */
 final class QueueReplay {
     /** Sees each batch that counts, just after the ledger has applied it. */
@@ -37,9 +38,13 @@ final class QueueReplay {
 
     EpochFrameKey keyOf(Epoch wanted) {
         return keys.computeIfAbsent(wanted, epoch -> {
-            RoomLink begin = room.control().links().stream().filter(link -> link.content().epoch().equals(epoch)).findFirst().orElseThrow();
+            RoomLink begin = room.control().links().stream()
+                    .filter(link -> link.content().epoch().equals(epoch))
+                    .findFirst()
+                    .orElseThrow();
             SealedKey sealed = room.control().key(epoch, owner.endpoint()).orElseThrow();
-            return EpochFrameKey.derive(begin, RoomSecret.open(sealed, room.id(), epoch, owner).bytes());
+            return EpochFrameKey.derive(
+                    begin, RoomSecret.open(sealed, room.id(), epoch, owner).bytes());
         });
     }
 
@@ -48,9 +53,13 @@ final class QueueReplay {
     }
 
     private Optional<MemberRole> roleOf(Endpoint endpoint, long link) {
-        return room.control().links().stream().limit(link).flatMap(one -> one.content().actions().stream())
-                .filter(action -> action.endpoint().equals(endpoint)).reduce((earlier, later) -> later)
-                .flatMap(action -> action instanceof LinkAction.Add added ? Optional.of(added.role()) : Optional.empty());
+        return room.control().links().stream()
+                .limit(link)
+                .flatMap(one -> one.content().actions().stream())
+                .filter(action -> action.endpoint().equals(endpoint))
+                .reduce((earlier, later) -> later)
+                .flatMap(action ->
+                        action instanceof LinkAction.Add added ? Optional.of(added.role()) : Optional.empty());
     }
 
     LedgerState run(Observer observer) {
@@ -68,8 +77,14 @@ final class QueueReplay {
     QueueBatch batchOf(SimulatedHistory.Entry entry) {
         FrameHeader header = entry.header().orElseThrow();
         try (FrameOpener opener = keyOf(header.epoch()).opener(header.sender(), header.session())) {
-            FrameMessage message = opener.open(SealedFrame.parse(entry.frame().bytes())).messages().get(0);
-            return QueueBatch.decode(message, header.sender(), header.head().number(), header.time().toEpochMilli());
+            FrameMessage message = opener.open(SealedFrame.parse(entry.frame().bytes()))
+                    .messages()
+                    .get(0);
+            return QueueBatch.decode(
+                    message,
+                    header.sender(),
+                    header.head().number(),
+                    header.time().toEpochMilli());
         } catch (FrameRefusedException e) {
             throw new IllegalStateException(entry + " does not open", e);
         }

@@ -1,20 +1,21 @@
 package io.unibus.client;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.HashSet;
-import io.unibus.client.job.JobHandle;
-import java.util.LinkedHashMap;
-import java.util.Set;
-import io.unibus.client.job.JobQueue;
-import java.util.function.Consumer;
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.List;
 import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+
 /** The faults that one seed chooses for a queue under a {@link QueueWorkload}, and the judgement of what its programs saw. Used once. */
 final class QueueScenario {
     private static final int STEPS = 50;
@@ -82,7 +83,10 @@ final class QueueScenario {
             faults.put("bad network", this::disturb);
             faults.put("lag", this::lag);
             faults.put("removal", peer -> remove(world.carol));
-            faults.put("wrong clock", peer -> peer.process().setClockError(time.upTo(Duration.ofMinutes(6)).minusMinutes(3)));
+            faults.put(
+                    "wrong clock",
+                    peer -> peer.process()
+                            .setClockError(time.upTo(Duration.ofMinutes(6)).minusMinutes(3)));
         }
         if (restores) {
             faults.put("restore", peer -> restoreLater());
@@ -93,7 +97,9 @@ final class QueueScenario {
     List<String> play() {
         try (SimulatedThreads threads = time.useThreads()) {
             world.peers.forEach(this::start);
-            String patient = queueOf(world.carol).submit(JobRequest.to("limited").text("next month").delay(Duration.ofDays(30))).id();
+            String patient = queueOf(world.carol)
+                    .submit(JobRequest.to("limited").text("next month").delay(Duration.ofDays(30)))
+                    .id();
             load.schedule(world.bob);
             for (int step = 0; step < STEPS; step++) {
                 act(time.oneOf(members()));
@@ -103,7 +109,8 @@ final class QueueScenario {
             check(threads.blocked() == 0, "a thread still waits");
             judgeReaders(patient);
             new QueueReplay(room, world.alice.identity).run(judge);
-            judge.courses.forEach((id, course) -> check(course.isOpen == id.toString().equals(patient), id + " has not ended, or too early"));
+            judge.courses.forEach((id, course) ->
+                    check(course.isOpen == id.toString().equals(patient), id + " has not ended, or too early"));
             load.accepted.forEach(this::judgeOutcome);
             judgeHandlers();
             return broken.stream().distinct().toList();
@@ -111,7 +118,9 @@ final class QueueScenario {
     }
 
     private List<SimulatedPeer> members() {
-        return world.peers.stream().filter(peer -> room.hasMember(peer.endpoint())).toList();
+        return world.peers.stream()
+                .filter(peer -> room.hasMember(peer.endpoint()))
+                .toList();
     }
 
     private JobQueue queueOf(SimulatedPeer peer) {
@@ -189,7 +198,12 @@ final class QueueScenario {
     }
 
     private void replay() {
-        world.node.bus().store(room, "replay-" + time.nanos(), time.oneOf(room.history().entries()).frame().bytes());
+        world.node
+                .bus()
+                .store(
+                        room,
+                        "replay-" + time.nanos(),
+                        time.oneOf(room.history().entries()).frame().bytes());
     }
 
     private void remove(SimulatedPeer peer) {
@@ -223,7 +237,10 @@ final class QueueScenario {
     }
 
     private List<String> openJobsOf(SimulatedPeer peer) {
-        return queueOf(peer).list().stream().filter(job -> job.state() != JobInfo.State.FAILED).map(JobInfo::id).toList();
+        return queueOf(peer).list().stream()
+                .filter(job -> job.state() != JobInfo.State.FAILED)
+                .map(JobInfo::id)
+                .toList();
     }
 
     /** Requires that all have the job for next month, also a newcomer who starts from a checkpoint in a new epoch. */
@@ -234,7 +251,9 @@ final class QueueScenario {
         SimulatedPeer newcomer = world.invite(room, "erin");
         start(newcomer);
         members().forEach(peer -> check(openJobsOf(peer).equals(List.of(patient)), peer.name + " has other open jobs"));
-        check(queueOf(newcomer).find(patient).flatMap(JobHandle::request).isPresent(), "the waiting job has lost its content");
+        check(
+                queueOf(newcomer).find(patient).flatMap(JobHandle::request).isPresent(),
+                "the waiting job has lost its content");
         for (SimulatedPeer peer : world.peers) {
             peer.faults.forEach(fault -> broken.add(peer.name + " " + fault));
             check(peer.falseCheckpoints.isEmpty(), peer.name + " calls an honest checkpoint false");
@@ -257,7 +276,9 @@ final class QueueScenario {
             case CallException.EXPIRED -> course.endPosition < firstKept;
             default -> false;
         };
-        check(course.outcomes.contains(seen) || isExcused || mayPrecedeRestore, id + " has the outcomes " + course.outcomes + " and '" + seen + "'");
+        check(
+                course.outcomes.contains(seen) || isExcused || mayPrecedeRestore,
+                id + " has the outcomes " + course.outcomes + " and '" + seen + "'");
     }
 
     private void judgeHandlers() {
@@ -266,12 +287,19 @@ final class QueueScenario {
         }
         load.stepValues.forEach((id, values) -> check(values.size() == 1, "a step of " + id + " has two values"));
         load.interrupted.forEach(start -> check(
-                stopped.contains(start.run()) || start.plan() == QueueWorkload.Plan.STUCK || load.controlled.contains(start.job().id()) || courseOf(start).wasEvicted || (start.group().isPresent() && !isMild),
+                stopped.contains(start.run())
+                        || start.plan() == QueueWorkload.Plan.STUCK
+                        || load.controlled.contains(start.job().id())
+                        || courseOf(start).wasEvicted
+                        || (start.group().isPresent() && !isMild),
                 start.job() + " was interrupted without a reason"));
         Map<String, QueueWorkload.Start> latest = new HashMap<>();
         for (QueueWorkload.Start start : load.starts) {
-            start.group().filter(group -> !frozen.contains(start.run())).map(group -> latest.put(group, start))
-                    .ifPresent(before -> check(before.end().getNow(0L) <= start.at(), start.job() + " ran beside another of its group"));
+            start.group()
+                    .filter(group -> !frozen.contains(start.run()))
+                    .map(group -> latest.put(group, start))
+                    .ifPresent(before -> check(
+                            before.end().getNow(0L) <= start.at(), start.job() + " ran beside another of its group"));
         }
         for (int i = 1; i < judge.ticks.size(); i++) {
             long gap = judge.ticks.get(i) - judge.ticks.get(i - 1);
@@ -286,22 +314,33 @@ final class QueueScenario {
     private void judgePlans() {
         for (QueueWorkload.Start start : load.starts) {
             QueueJudge.Course course = courseOf(start);
-            boolean isAsPlanned = start.job().attempt() <= start.plan().attempts && course.outcomes.size() == 1 && course.outcomes.get(0).startsWith(start.plan().outcome);
+            boolean isAsPlanned = start.job().attempt() <= start.plan().attempts
+                    && course.outcomes.size() == 1
+                    && course.outcomes.get(0).startsWith(start.plan().outcome);
             check(!course.wasEvicted, start.job() + " was evicted, and not handed back");
-            check(isAsPlanned || load.controlled.contains(start.job().id()), start.job() + " of " + start.plan() + " has the outcomes " + course.outcomes);
+            check(
+                    isAsPlanned || load.controlled.contains(start.job().id()),
+                    start.job() + " of " + start.plan() + " has the outcomes " + course.outcomes);
         }
     }
 
     private void judgeRate() {
-        List<Long> times = load.starts.stream().filter(start -> start.job().service().equals("limited")).map(QueueWorkload.Start::at).toList();
+        List<Long> times = load.starts.stream()
+                .filter(start -> start.job().service().equals("limited"))
+                .map(QueueWorkload.Start::at)
+                .toList();
         for (int i = QueueWorkload.STARTS; i < times.size(); i++) {
             // The limit counts takes, and a handler begins a little later.
-            check(times.get(i) - times.get(i - QueueWorkload.STARTS) > QueueWorkload.PERIOD.minusSeconds(1).toNanos(), "the rate limit was passed");
+            check(
+                    times.get(i) - times.get(i - QueueWorkload.STARTS)
+                            > QueueWorkload.PERIOD.minusSeconds(1).toNanos(),
+                    "the rate limit was passed");
         }
     }
 
     private QueueJudge.Course courseOf(QueueWorkload.Start start) {
-        return Objects.requireNonNull(judge.courses.get(QueueId.parse(start.job().id())), "a job ran that the log does not have");
+        return Objects.requireNonNull(
+                judge.courses.get(QueueId.parse(start.job().id())), "a job ran that the log does not have");
     }
 
     private void check(boolean holds, String otherwise) {

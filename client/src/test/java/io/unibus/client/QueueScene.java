@@ -1,14 +1,16 @@
 package io.unibus.client;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import io.unibus.client.job.JobHandler;
-import io.unibus.client.job.JobHandle;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import io.unibus.client.job.JobRequest;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
 /** A queue in simulated time whose three members are started. Closed by the test, which fails if a client had a fault. */
 final class QueueScene implements AutoCloseable {
     static final Duration MOMENT = Duration.ofSeconds(3);
@@ -46,7 +48,8 @@ final class QueueScene implements AutoCloseable {
             try {
                 boolean unused = process.await(() -> false, length);
             } catch (ClientClosedException e) {
-                runs.add(peer.name + " " + job.cancellation().orElseThrow(() -> e).code());
+                runs.add(peer.name + " "
+                        + job.cancellation().orElseThrow(() -> e).code());
                 throw e;
             }
             job.reply(job.type(), job.bytes());
@@ -72,12 +75,16 @@ final class QueueScene implements AutoCloseable {
     /** Waits for the next checkpoint, and trims the log up to it. */
     void trim() {
         long end = room.history().last();
-        assertThat(world.time.passUntil(() -> storage.checkpoints().stream().anyMatch(one -> one.position() >= end), LONG)).isTrue();
+        assertThat(world.time.passUntil(
+                        () -> storage.checkpoints().stream().anyMatch(one -> one.position() >= end), LONG))
+                .isTrue();
         storage.trim(0);
     }
 
     static void assertFails(String code, JobHandle job) {
-        assertThatThrownBy(() -> job.await(LONG)).isInstanceOfSatisfying(CallException.class, error -> assertThat(error.code()).isEqualTo(code));
+        assertThatThrownBy(() -> job.await(LONG))
+                .isInstanceOfSatisfying(
+                        CallException.class, error -> assertThat(error.code()).isEqualTo(code));
     }
 
     @Override

@@ -1,14 +1,16 @@
 package io.unibus.client;
 
-import io.unibus.client.internal.queue.record.QueueRecord;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Tag;
-import java.util.TreeSet;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.internal.queue.record.QueueRecord;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
 /**
  * A queue keeps its promises under the random faults of {@link QueueScenario}.
  *
@@ -18,7 +20,8 @@ import java.util.Set;
 final class QueueSimulationTest {
     private static final int USUAL_SEEDS = 8;
     private static final long FIRST_SEED = Long.getLong("unibus.seed", 1);
-    private static final int SEEDS = Integer.getInteger("unibus.queue.seeds", System.getProperty("unibus.seed") == null ? USUAL_SEEDS : 1);
+    private static final int SEEDS =
+            Integer.getInteger("unibus.queue.seeds", System.getProperty("unibus.seed") == null ? USUAL_SEEDS : 1);
 
     @Test
     void queueKeepsItsPromises() {
@@ -36,14 +39,20 @@ final class QueueSimulationTest {
             }
         }
         System.out.println("QueueSimulationTest: " + SEEDS + " seeds, " + covered);
-        assertThat(failures).withFailMessage("%d of %d seeds fail:%n%s", failures.size(), SEEDS, String.join("\n", failures)).isEmpty();
+        assertThat(failures)
+                .withFailMessage("%d of %d seeds fail:%n%s", failures.size(), SEEDS, String.join("\n", failures))
+                .isEmpty();
         if (SEEDS >= USUAL_SEEDS) {
-            assertThat(covered).containsAll(recordsOf(QueueRecord.class).toList()).contains("trim", "wrong clock");
+            assertThat(covered)
+                    .containsAll(recordsOf(QueueRecord.class).toList())
+                    .contains("trim", "wrong clock");
         }
     }
 
     private static Stream<String> recordsOf(Class<?> type) {
-        return type.isSealed() ? Stream.of(type.getPermittedSubclasses()).flatMap(QueueSimulationTest::recordsOf) : Stream.of(type.getSimpleName());
+        return type.isSealed()
+                ? Stream.of(type.getPermittedSubclasses()).flatMap(QueueSimulationTest::recordsOf)
+                : Stream.of(type.getSimpleName());
     }
 
     private static List<String> play(QueueScenario scenario) {

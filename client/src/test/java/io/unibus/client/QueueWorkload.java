@@ -1,29 +1,30 @@
 package io.unibus.client;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.util.HashSet;
-import io.unibus.client.job.JobHandle;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.job.JobFailureException;
-import java.util.Set;
-import io.unibus.client.job.JobQueue;
-import java.util.stream.Stream;
-import io.unibus.client.job.BulkSubmitException;
-import io.unibus.client.job.JobResult;
-import java.util.function.Consumer;
-import io.unibus.client.job.JobHandler;
-import java.util.HashMap;
-import java.time.ZoneId;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
-import java.util.List;
-import io.unibus.client.job.IncomingJob;
-import io.unibus.client.job.JobInfo;
-import java.util.Collections;
-import java.util.Optional;
-import io.unibus.client.job.JobRequest;
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.job.BulkSubmitException;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobHandler;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
 /** The programs of a {@link QueueScenario}: they submit, control and run jobs, and note what they see. */
 final class QueueWorkload {
     static final Duration LEASE = Duration.ofSeconds(15);
@@ -35,7 +36,12 @@ final class QueueWorkload {
 
     /** What the handler of a job does, with the outcome and the last attempt that it has if no fault interferes. */
     enum Plan {
-        QUICK("done", 1), SLOW("done", 1), STEPS("done", 1), FLAKY("done", 2), BAD("bad", 1), STUCK("time-limit", 2);
+        QUICK("done", 1),
+        SLOW("done", 1),
+        STEPS("done", 1),
+        FLAKY("done", 2),
+        BAD("bad", 1),
+        STUCK("time-limit", 2);
 
         final String outcome;
         final int attempts;
@@ -133,13 +139,21 @@ final class QueueWorkload {
 
     void submit(SimulatedPeer peer) {
         boolean isLimited = time.chance(0.2);
-        List<JobRequest> requests = Stream.generate(() -> isLimited ? request("limited", Plan.QUICK) : randomRequest()).limit(1 + time.random().nextInt(4)).toList();
+        List<JobRequest> requests = Stream.generate(() -> isLimited ? request("limited", Plan.QUICK) : randomRequest())
+                .limit(1 + time.random().nextInt(4))
+                .toList();
         submit(peer, requests);
     }
 
     /** Submits more than the queue can hold at once. */
     void flood(SimulatedPeer peer) {
-        submit(peer, Collections.nCopies(3, request("work", Plan.QUICK).text(Plan.QUICK + " ".repeat(300_000)).delay(LEASE)));
+        submit(
+                peer,
+                Collections.nCopies(
+                        3,
+                        request("work", Plan.QUICK)
+                                .text(Plan.QUICK + " ".repeat(300_000))
+                                .delay(LEASE)));
     }
 
     private void submit(SimulatedPeer peer, List<JobRequest> requests) {
@@ -165,13 +179,15 @@ final class QueueWorkload {
     }
 
     private static JobRequest request(String service, Plan plan) {
-        JobRequest request = JobRequest.to(service).text(plan.name()).lease(LEASE).attempts(2);
+        JobRequest request =
+                JobRequest.to(service).text(plan.name()).lease(LEASE).attempts(2);
         return plan == Plan.STUCK ? request.timeLimit(Duration.ofSeconds(2)) : request;
     }
 
     private JobRequest randomRequest() {
         String name = time.oneOf(List.of("a", "b"));
-        JobRequest request = request("work", time.oneOf(List.of(Plan.values()))).priority(time.random().nextInt(3));
+        JobRequest request = request("work", time.oneOf(List.of(Plan.values())))
+                .priority(time.random().nextInt(3));
         request = time.chance(0.3) ? request.key(name) : request;
         request = time.chance(0.2) ? request.delay(time.upTo(Duration.ofMinutes(1))) : request;
         return time.chance(0.35) ? request.group(name).header("group", name) : request;
@@ -179,7 +195,9 @@ final class QueueWorkload {
 
     void control(SimulatedPeer peer) {
         use(peer, queue -> {
-            List<JobInfo> jobs = queue.list().stream().filter(job -> job.service().equals("work")).toList();
+            List<JobInfo> jobs = queue.list().stream()
+                    .filter(job -> job.service().equals("work"))
+                    .toList();
             if (!jobs.isEmpty()) {
                 JobInfo job = time.oneOf(jobs);
                 controlled.add(job.id());
@@ -191,6 +209,12 @@ final class QueueWorkload {
 
     /** Stores the one schedule again, as a program does at each start. */
     void schedule(SimulatedPeer peer) {
-        use(peer, queue -> queue.schedule("clock", "*/" + TICK.toSeconds() + " * * * * *", ZoneId.of("UTC"), request("work", Plan.QUICK)));
+        use(
+                peer,
+                queue -> queue.schedule(
+                        "clock",
+                        "*/" + TICK.toSeconds() + " * * * * *",
+                        ZoneId.of("UTC"),
+                        request("work", Plan.QUICK)));
     }
 }

@@ -1,6 +1,5 @@
 package io.unibus.client;
 
-import java.util.HashMap;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.unibus.client.FakeRoutes.Answer;
@@ -21,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +73,9 @@ final class SimulatedNode {
         SimulatedRoom room = new SimulatedRoom(
                 routes.add(control), control.view().policy(), new SimulatedHistory(time), new TreeSet<>());
         rooms.put(room.id(), room);
-if (room.policy().isQueue()) { queues.put(room.id(), new SimulatedQueue(time, room)); }
+        if (room.policy().isQueue()) {
+            queues.put(room.id(), new SimulatedQueue(time, room));
+        }
         changed(room);
         return room;
     }
@@ -91,13 +93,13 @@ if (room.policy().isQueue()) { queues.put(room.id(), new SimulatedQueue(time, ro
 
     /** Returns a client of this node's routes whose requests cross a network. */
     ControlPlaneClient client(Endpoint caller, SimulatedNetwork network) {
-return new ControlPlaneClient(http(caller, network), caller);
-}
+        return new ControlPlaneClient(http(caller, network), caller);
+    }
 
-ClusterHttp http(Endpoint caller, SimulatedNetwork network) {
+    ClusterHttp http(Endpoint caller, SimulatedNetwork network) {
         NodeHttp.Transport transport = request -> exchange(request, caller, network);
-return new ClusterHttp(URL, url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), transport));
-}
+        return new ClusterHttp(URL, url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), transport));
+    }
 
     private HttpResponse<byte[]> exchange(HttpRequest sent, Endpoint caller, SimulatedNetwork network)
             throws IOException {

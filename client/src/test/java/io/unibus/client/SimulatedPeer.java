@@ -159,7 +159,9 @@ final class SimulatedPeer {
     void start() {
         startWithoutReaders().onRoom(room -> {
             open.put(room.id(), room);
-            if (!room.info().policy().isQueue()) { subscribe(room, room.info().policy().history().isPresent() ? saved : From.now(), reader(room.id())); }
+            if (!room.info().policy().isQueue()) {
+                subscribe(room, room.info().policy().history().isPresent() ? saved : From.now(), reader(room.id()));
+            }
         });
     }
 

@@ -1,30 +1,31 @@
 package io.unibus.client;
 
-import java.util.ArrayList;
-import java.util.stream.Collectors;
-import io.unibus.protocol.internal.queue.ManifestHead;
-import io.unibus.protocol.Endpoint;
-import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.protocol.internal.queue.QueueSizes;
-import io.unibus.protocol.internal.queue.CheckpointUpload;
-import java.net.http.HttpRequest;
-import java.util.function.Function;
-import java.util.stream.Stream;
-import java.io.ByteArrayOutputStream;
-import java.util.HexFormat;
-import java.util.HashMap;
-import io.unibus.protocol.digest.Sha256Digest;
-import io.unibus.protocol.internal.queue.StoredCheckpoint;
-import java.util.Map;
-import java.util.List;
-import java.io.ByteArrayInputStream;
-import io.unibus.client.internal.queue.record.QueueId;
-import java.net.http.HttpResponse;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Optional;
 import io.unibus.client.FakeRoutes.Answer;
 import io.unibus.client.FakeRoutes.Request;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.digest.Sha256Digest;
+import io.unibus.protocol.internal.queue.CheckpointUpload;
+import io.unibus.protocol.internal.queue.ManifestHead;
+import io.unibus.protocol.internal.queue.QueueSizes;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** What the simulated node has of a queue beside its log: checkpoints of one part each, and kept frames. It trims the log. */
 final class SimulatedQueue {
     @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -54,7 +55,10 @@ final class SimulatedQueue {
 
     /** Returns all that the node has stored. */
     List<byte[]> stored() {
-        return Stream.concat(uploads.stream().map(Upload::bytes), log.everStored().stream().map(entry -> entry.frame().bytes())).toList();
+        return Stream.concat(
+                        uploads.stream().map(Upload::bytes),
+                        log.everStored().stream().map(entry -> entry.frame().bytes()))
+                .toList();
     }
 
     HttpResponse<byte[]> answer(HttpRequest sent, Request request) {
@@ -73,24 +77,38 @@ final class SimulatedQueue {
             return InProcessResponse.of(sent, Answer.problem(404, "checkpoint-not-found"), Map.of());
         }
         byte[] bytes = uploads.get(index).bytes();
-        return InProcessResponse.of(sent, new Answer(200, CheckpointUpload.MEDIA_TYPE, bytes), Map.of(CheckpointUpload.ID_HEADER, QueueId.digestOf(bytes), CheckpointUpload.SIZE_HEADER, bytes.length));
+        return InProcessResponse.of(
+                sent,
+                new Answer(200, CheckpointUpload.MEDIA_TYPE, bytes),
+                Map.of(
+                        CheckpointUpload.ID_HEADER,
+                        QueueId.digestOf(bytes),
+                        CheckpointUpload.SIZE_HEADER,
+                        bytes.length));
     }
 
     private HttpResponse<byte[]> frames(HttpRequest sent, String list) {
         List<Long> positions = Stream.of(list.split(",", -1)).map(Long::valueOf).toList();
         ByteArrayOutputStream records = new ByteArrayOutputStream();
-        positions.forEach(position -> frame(position).flatMap(shown).map(SimulatedNode::encode).ifPresent(records::writeBytes));
-        return InProcessResponse.of(sent, new Answer(200, "application/vnd.unibus.history", records.toByteArray()), Map.of("Unibus-Through-Sequence", Collections.max(positions)));
+        positions.forEach(position ->
+                frame(position).flatMap(shown).map(SimulatedNode::encode).ifPresent(records::writeBytes));
+        return InProcessResponse.of(
+                sent,
+                new Answer(200, "application/vnd.unibus.history", records.toByteArray()),
+                Map.of("Unibus-Through-Sequence", Collections.max(positions)));
     }
 
     private Optional<StoredFrame> frame(long position) {
-        return position >= log.first() && position <= log.last() ? Optional.of(log.entries().get((int) position - 1).frame()) : Optional.ofNullable(kept.get(position));
+        return position >= log.first() && position <= log.last()
+                ? Optional.of(log.entries().get((int) position - 1).frame())
+                : Optional.ofNullable(kept.get(position));
     }
 
     private Answer store(Endpoint uploader, byte[] bytes) {
         List<Long> pins = new ArrayList<>();
         ManifestHead head = ManifestHead.read(new ByteArrayInputStream(bytes), Integer.MAX_VALUE, pins::add);
-        Optional<String> digest = frame(head.position()).map(frame -> HexFormat.of().formatHex(Sha256Digest.of(frame.bytes())));
+        Optional<String> digest =
+                frame(head.position()).map(frame -> HexFormat.of().formatHex(Sha256Digest.of(frame.bytes())));
         if (head.position() < log.first() || !digest.equals(Optional.of(head.frameDigest()))) {
             return Answer.problem(409, "checkpoint-stale");
         }
@@ -112,7 +130,10 @@ final class SimulatedQueue {
             return;
         }
         long base = uploads.get(Math.max(0, uploads.size() - 1 - newer)).name().position();
-        kept = uploads.get(uploads.size() - 1).pins().stream().filter(pin -> pin <= base).flatMap(pin -> frame(pin).stream()).collect(Collectors.toMap(StoredFrame::position, frame -> frame));
+        kept = uploads.get(uploads.size() - 1).pins().stream()
+                .filter(pin -> pin <= base)
+                .flatMap(pin -> frame(pin).stream())
+                .collect(Collectors.toMap(StoredFrame::position, frame -> frame));
         uploads.removeIf(upload -> upload.name().position() < base);
         log.trimTo((int) (log.last() - base));
     }

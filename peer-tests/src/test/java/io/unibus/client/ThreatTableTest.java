@@ -35,7 +35,8 @@ final class ThreatTableTest {
                         EvilHistoryIT.class,
                         EvilPeerIT.class,
                         EvilCallsIT.class,
-                        EvilInvitationsIT.class, EvilQueueTest.class)
+                        EvilInvitationsIT.class,
+                        EvilQueueTest.class)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
                 .map(test -> test.getAnnotation(Threat.class))
                 .filter(Objects::nonNull)

@@ -44,7 +44,7 @@ final class RateWindow {
 
     /** Returns whether an entry stems from a longer period or a wrong clock. It could stop the service for years. */
     private static boolean isTooLate(Entry entry, QueueRecord.Take take, long now) {
-        return entry.end() > endOf(take, now + CLOCK_SPREAD);
+        return entry.end() > endOf(take, now + take.period() + CLOCK_SPREAD);
     }
 
     /** Returns the end of the last entry, or 0. */

@@ -1,20 +1,21 @@
 package io.unibus.client.internal.queue.log;
 
-import java.time.Instant;
 import io.unibus.client.internal.queue.record.QueueInput;
-import io.unibus.protocol.MalformedException;
-import io.unibus.protocol.frame.FrameHeader;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import io.unibus.protocol.frame.MessageType;
 import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.frame.FrameHeader;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.frame.FrameRefusedException;
+import io.unibus.protocol.frame.FrameSealer;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.frame.OpenedFrame;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import io.unibus.protocol.chain.ChainState;
-import io.unibus.protocol.frame.FrameRefusedException;
-import io.unibus.protocol.frame.FrameMessage;
-import io.unibus.protocol.frame.FrameSealer;
-import io.unibus.protocol.frame.OpenedFrame;
+
 /** Splits the encoded state of a ledger into sealed frames, and joins them again. */
 public final class CheckpointCodec {
     private static final MessageType TYPE = new MessageType("unibus/checkpoint");
@@ -36,7 +37,8 @@ public final class CheckpointCodec {
         QueueOutput sealed = new QueueOutput();
         for (int from = 0; from < state.length; from += PART_BYTES) {
             byte[] part = Arrays.copyOfRange(state, from, Math.min(state.length, from + PART_BYTES));
-            sealed.bytes(sealer.seal(List.of(FrameMessage.wrap(TYPE, part)), time, chain).array());
+            sealed.bytes(sealer.seal(List.of(FrameMessage.wrap(TYPE, part)), time, chain)
+                    .array());
         }
         return sealed.toBytes();
     }

@@ -101,6 +101,9 @@ public final class CheckpointKeeper implements LedgerObserver {
 
     @Override
     public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
+        if (effect.admission() == QueueLedger.Admission.OTHER_STATE) {
+            check(); // its writer may have begun at a false checkpoint
+        }
         if (effect.cut().isEmpty()) {
             return;
         }

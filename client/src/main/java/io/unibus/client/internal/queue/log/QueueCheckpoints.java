@@ -4,22 +4,12 @@ import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.queue.ledger.LedgerSnapshot;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
-import io.unibus.client.internal.queue.record.QueueInput;
-import io.unibus.client.internal.queue.record.QueueOutput;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.ChainState;
-import io.unibus.protocol.frame.FrameHeader;
-import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.FrameSealer;
-import io.unibus.protocol.frame.MessageType;
-import io.unibus.protocol.frame.OpenedFrame;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -57,8 +47,9 @@ public final class QueueCheckpoints {
         byte[] sealed;
         try (FrameSealer sealer =
                 host.epochs().sealingKey(chain).newSealer(signer.endpoint(), signer.signatures(), signer.random())) {
-sealed = CheckpointCodec.seal(snapshot.state(), sealer, host.runtime().instant(), chain);
-}
+            sealed = CheckpointCodec.seal(
+                    snapshot.state(), sealer, host.runtime().instant(), chain);
+        }
         host.storage().store(snapshot.manifest(), sealed);
     }
 
@@ -79,8 +70,8 @@ sealed = CheckpointCodec.seal(snapshot.state(), sealer, host.runtime().instant()
     /** Opens the parts. A state that the node has cut short does not decode. */
     private Download open(byte[] sealed, long position) {
         long now = host.runtime().nanoTime();
-try {
-CheckpointCodec.SignedState signed = CheckpointCodec.open(sealed, part -> frames.open(part, now));
+        try {
+            CheckpointCodec.SignedState signed = CheckpointCodec.open(sealed, part -> frames.open(part, now));
             QueueLedger ledger = QueueLedger.decode(host.policy(), frames.members(), signed.state());
             Endpoint author = signed.header().sender();
             if (ledger.state().position() != position) {

@@ -71,6 +71,10 @@ public final class QueueReader implements LaneFollower {
     @GuardedBy("this")
     private long resolvedDoubts;
 
+    /** The last of the doubts that a new link has raised, and not an audit. */
+    @GuardedBy("this")
+    private long doubtOfLink;
+
     @GuardedBy("this")
     private boolean isReadingDue;
 
@@ -125,7 +129,7 @@ public final class QueueReader implements LaneFollower {
     public void granted() {
         synchronized (this) {
             isLinked = true;
-            doubts++;
+            doubtOfLink = ++doubts;
         }
         checkEnd();
     }
@@ -290,7 +294,7 @@ public final class QueueReader implements LaneFollower {
                 allowForLateNode();
                 return false;
             }
-            if (checksAnchor && !beginsWithAnchor(page, position)) {
+            if (checksAnchor && !beginsWithAnchor(page, position) && !isTrimmedOnSameLink(page, position)) {
                 return false;
             }
             end = Math.min(end, page.last());
@@ -311,6 +315,11 @@ public final class QueueReader implements LaneFollower {
             }
         }
         return true;
+    }
+
+    /** Returns whether only the anchor is gone. An audit must then keep the ledger, or it would adopt the checkpoint in question. */
+    private synchronized boolean isTrimmedOnSameLink(HistoryPage page, long position) {
+        return page.beginning() == position && isLinked && doubtOfLink <= resolvedDoubts;
     }
 
     private boolean beginsWithAnchor(HistoryPage page, long position) {

@@ -81,6 +81,13 @@ final class LedgerServiceTest {
     }
 
     @Test
+    void takeThatAnOutageHasDelayedKeepsTheLimit() {
+        startedOfThree(CAROL, 3, DAY);
+        log.now -= DAY;
+        assertThat(startedOfThree(ALICE, 3, DAY)).isZero();
+    }
+
+    @Test
     void shorterPeriodDoesNotWaitForTheLongerOne() {
         startedOfThree(CAROL, 3, DAY);
         assertThat(startedOfThree(CAROL, 3, 1_000)).isEqualTo(3);

@@ -1,22 +1,24 @@
 package io.unibus.client.internal.queue.ledger;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.internal.queue.record.QueueInput;
+import io.unibus.client.internal.queue.record.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.protocol.DamagedBytes;
 import io.unibus.protocol.FuzzCases;
 import io.unibus.protocol.MalformedException;
-import io.unibus.client.internal.queue.record.QueueInput;
-import java.util.List;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.unibus.protocol.DamagedBytes;
-import org.junit.jupiter.api.Test;
-import io.unibus.client.internal.queue.record.QueueOutput;
 import io.unibus.protocol.frame.FrameRefusedException;
-import java.util.stream.IntStream;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Arrays;
-import java.util.function.Function;
-import java.util.Random;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
 /** Tests damaged batches, states and checkpoints. {@code -Dunibus.fuzz.queue=N} for more than the usual 5,000 cases of each. */
 final class QueueFuzzTest {
     private static final String PROPERTY = "unibus.fuzz.queue";
@@ -27,21 +29,28 @@ final class QueueFuzzTest {
 
     @Test
     void damagedBatchIsRefusedOrLeadsToAStateThatDecodes() {
-        int cases = FuzzCases.run(PROPERTY, CASES, random -> parse(samples.message.bytes(), random, QueueSamples::decode).ifPresent(batch -> {
-            TestLog log = new TestLog();
-            log.apply(batch);
-            goOn(log, random);
-        }));
+        int cases = FuzzCases.run(
+                PROPERTY,
+                CASES,
+                random -> parse(samples.message.bytes(), random, QueueSamples::decode)
+                        .ifPresent(batch -> {
+                            TestLog log = new TestLog();
+                            log.apply(batch);
+                            goOn(log, random);
+                        }));
         assertThat(accepted).isBetween(cases / 20, cases / 2);
     }
 
     @Test
     void madeUpStateIsRefusedOrTheRulesWorkOnIt() {
-        int cases = FuzzCases.run(PROPERTY, CASES, random -> parse(samples.cut.state(), random, TestLog::decode).ifPresent(ledger -> {
-            TestLog log = new TestLog();
-            log.ledger = ledger;
-            goOn(log, random);
-        }));
+        int cases = FuzzCases.run(
+                PROPERTY,
+                CASES,
+                random -> parse(samples.cut.state(), random, TestLog::decode).ifPresent(ledger -> {
+                    TestLog log = new TestLog();
+                    log.ledger = ledger;
+                    goOn(log, random);
+                }));
         assertThat(accepted).isBetween(cases / 20, cases / 2);
     }
 
@@ -64,8 +73,10 @@ final class QueueFuzzTest {
         for (int batch = 0; batch < 15; batch++) {
             log.apply(batches.next());
         }
-        LedgerSnapshot cut = log.write(TestLog.CAROL, new QueueRecord.Sweep()).cut().orElseThrow();
-        assertThat(TestLog.decode(cut.state()).state().space.weight()).isEqualTo(log.state().space.weight());
+        LedgerSnapshot cut =
+                log.write(TestLog.BOB, new QueueRecord.Sweep()).cut().orElseThrow();
+        assertThat(TestLog.decode(cut.state()).state().space.weight())
+                .isEqualTo(log.state().space.weight());
     }
 
     @Test
@@ -74,7 +85,8 @@ final class QueueFuzzTest {
         FuzzCases.run(PROPERTY, CASES, random -> {
             byte[] damaged = DamagedBytes.of(sealed, random);
             if (!Arrays.equals(sealed, damaged)) {
-                assertThatThrownBy(() -> samples.open(damaged)).isInstanceOfAny(MalformedException.class, FrameRefusedException.class);
+                assertThatThrownBy(() -> samples.open(damaged))
+                        .isInstanceOfAny(MalformedException.class, FrameRefusedException.class);
             }
         });
     }
@@ -82,7 +94,9 @@ final class QueueFuzzTest {
     @Test
     void stateThatIsCutShortDoesNotDecode() {
         byte[] state = samples.cut.state();
-        IntStream.range(0, state.length).forEach(length -> assertThatThrownBy(() -> TestLog.decode(Arrays.copyOf(state, length))).isInstanceOf(MalformedException.class));
+        IntStream.range(0, state.length)
+                .forEach(length -> assertThatThrownBy(() -> TestLog.decode(Arrays.copyOf(state, length)))
+                        .isInstanceOf(MalformedException.class));
     }
 
     @Test
@@ -92,7 +106,11 @@ final class QueueFuzzTest {
         byte[] foreign = twoPartsOf(samples.seal(state, 3)).get(1);
 
         assertThat(open(parts)).isEqualTo(state);
-        assertThat(List.of(List.of(parts.get(1), parts.get(0)), List.of(parts.get(0), parts.get(0)), List.of(parts.get(0), foreign), List.of(samples.frame)))
+        assertThat(List.of(
+                        List.of(parts.get(1), parts.get(0)),
+                        List.of(parts.get(0), parts.get(0)),
+                        List.of(parts.get(0), foreign),
+                        List.of(samples.frame)))
                 .allSatisfy(mixed -> assertThatThrownBy(() -> open(mixed)).isInstanceOf(MalformedException.class));
     }
 

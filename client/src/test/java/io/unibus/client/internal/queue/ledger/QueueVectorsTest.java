@@ -1,24 +1,26 @@
 package io.unibus.client.internal.queue.ledger;
 
-import io.unibus.client.internal.queue.record.QueueRecord;
-import io.unibus.client.internal.queue.record.QueueId;
-import java.util.Iterator;
-import java.util.TreeMap;
-import java.util.List;
-import io.unibus.protocol.JsonWriter;
-import java.nio.file.Files;
-import io.unibus.protocol.PrettyJson;
-import java.nio.file.Path;
-import io.unibus.client.internal.queue.record.QueueRecordCodec;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Random;
-import java.util.HexFormat;
-import java.util.Map;
-import java.io.IOException;
+
 import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.QueueRecordCodec;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.PrettyJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
 /**
  * Pins the formats and the rules of the ledger. A difference means that this code disagrees with released readers. With {@code
  * -Dunibus.vectors.write=true} the vectors are written instead of compared.
@@ -40,18 +42,22 @@ final class QueueVectorsTest {
 
     @Test
     void sampleHasEveryRecordWithAnEffect() {
-        assertThat(samples.records.stream().map(Object::getClass).distinct().count()).isEqualTo(15);
+        assertThat(samples.records.stream().map(Object::getClass).distinct().count())
+                .isEqualTo(15);
         assertThat(samples.effect.verdicts()).extracting(RecordVerdict::kind).containsOnly(RecordVerdict.Kind.APPLIED);
     }
 
     private void write(JsonWriter json) {
-        json.field("about", "A queue of 1 MiB and 1h whose log is one frame. Bytes are hexadecimal. See docs/queue-ledger.md.");
+        json.field(
+                "about",
+                "A queue of 1 MiB and 1h whose log is one frame. Bytes are hexadecimal. See docs/queue-ledger.md.");
         json.field("sender", QueueSamples.ALICE.endpoint.nkey());
         json.field("room", samples.chain.room().toString());
         json.field("room_key", HEX.formatHex(QueueSamples.ROOM_KEY));
         json.field("link", HEX.formatHex(samples.chain.link().encoded().bytes()));
         json.field("time", QueueSamples.TIME);
-        Iterator<QueueId> ids = QueueSamples.decode(samples.message.bytes()).ids().iterator();
+        Iterator<QueueId> ids =
+                QueueSamples.decode(samples.message.bytes()).ids().iterator();
         json.array("records", samples.records, (record, item) -> write(record, ids.next(), item));
         json.field("batch", HEX.formatHex(samples.message.bytes()));
         json.field("frame", HEX.formatHex(samples.frame));
@@ -90,6 +96,9 @@ final class QueueVectorsTest {
         }
         json.field("about", "10,000 batches that QueueVectorsTest draws from a fixed seed.");
         verdicts.forEach((kind, count) -> json.field(kind.name().toLowerCase(Locale.ROOT), count));
-        json.object("cuts", ids -> cuts.forEach(cut -> ids.field(String.valueOf(cut.position()), cut.id().toString())));
+        json.object(
+                "cuts",
+                ids -> cuts.forEach(cut ->
+                        ids.field(String.valueOf(cut.position()), cut.id().toString())));
     }
 }
