@@ -34,7 +34,7 @@ final class QueueWorkload {
 
     private static final Duration MOMENT = Duration.ofMillis(20);
 
-    /** What the handler of a job does, with the outcome and the last attempt that it has if no fault interferes. */
+    /** The behaviour of a handler, with the outcome and the last attempt that it has if no fault interferes. */
     enum Plan {
         QUICK("done", 1),
         SLOW("done", 1),

@@ -26,7 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the simulated node has of a queue beside its log: checkpoints of one part each, and kept frames. It trims the log. */
+/** The checkpoints, of one part each, and the kept frames of a queue at the simulated node. It trims the log. */
 final class SimulatedQueue {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Upload(StoredCheckpoint name, List<Long> pins, byte[] bytes) {}

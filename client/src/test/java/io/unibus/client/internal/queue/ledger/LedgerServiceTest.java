@@ -74,10 +74,11 @@ final class LedgerServiceTest {
 
     @Test
     void clockThatWasFarAheadDoesNotStopTheService() {
-        log.now += DAY;
-        startedOfThree(CAROL, 3, 1_000);
-        log.now -= DAY;
-        assertThat(startedOfThree(ALICE, 3, 1_000)).isEqualTo(3);
+        startedOfThree(CAROL, 3, 50);
+        log.now -= 60_050;
+        assertThat(startedOfThree(ALICE, 3, 50)).isZero();
+        log.now--;
+        assertThat(startedOfThree(ALICE, 3, 50)).isEqualTo(3);
     }
 
     @Test
