@@ -79,8 +79,10 @@ class _FakeAttempt:
 
     async def begin_sleep(self, name: str, duration: float) -> bool:
         _wire.millis(duration)  # refuses what is no duration
-        if await self.find_step(name):
+        if name in self.sleeps:
             return False
+        if await self.find_step(name):
+            raise UnibusError("invalid-params", "a step of this job has the name of this sleep: give each a name of its own")
         await self.store_step(name, Content(b""))
         self.sleeps[name] = duration
         return True

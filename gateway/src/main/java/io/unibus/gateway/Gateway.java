@@ -34,7 +34,7 @@ public final class Gateway implements AutoCloseable {
 
     private static final Duration IDLE_THREAD_LIFE = Duration.ofSeconds(30);
 
-    /** The time that accepted requests get at the end, before the client is closed. */
+    /** The time that running jobs and accepted requests get at the end, before the client is closed. */
     private static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
 
     private final GatewayContext context;
@@ -145,15 +145,17 @@ public final class Gateway implements AutoCloseable {
         return join(client);
     }
 
-    /** Ends streams and waits at once, gives the other requests some seconds, and closes the client, which sends what it has. */
+    /** Lets running jobs finish, ends streams and waits, lets the other requests finish, and closes the client, which sends what it has. */
     @Override
     public void close() {
         synchronized (closeLock) {
-            if (context.isClosed().getAndSet(true)) {
-                return;
-            }
-            sessions.forEach(GatewaySession::endWaiting);
-            long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
+if (context.isClosed().get()) {
+return;
+}
+long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
+context.jobs().stop(deadline);
+context.isClosed().set(true);
+sessions.forEach(GatewaySession::endWaiting);
             sessions.forEach(session -> session.awaitTasks(deadline));
             ended.complete(true);
             if (!client.completeExceptionally(GatewayException.closed()) && !client.isCompletedExceptionally()) {

@@ -1,5 +1,14 @@
 package io.unibus.testing;
 
+import java.util.Map;
+import java.util.ArrayList;
+import java.time.Instant;
+import io.unibus.client.job.JobSleepException;
+import java.util.LinkedHashMap;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
+import java.util.List;
+import io.unibus.protocol.MalformedException;
 import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
@@ -14,17 +23,37 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.UUID;
 
-/** A job of the service {@code test} that runs a handler without a node. Set it up before the handler runs. */
+/** A job of the service {@code test} that runs a handler without a node. Set it up before the handler runs. It keeps its steps from one run to the next. */
 public final class FakeJob implements IncomingJob {
     private static final CallPart EMPTY = new CallPart(MessageType.TEXT, new byte[0]);
+    private static final int MOST_STEPS = 1_000;
+    private static final int MOST_LENGTH = 256;
 
     private final CallPart content;
     private String id = UUID.randomUUID().toString().replace("-", "");
+    private JobRequest options = JobRequest.to("test");
     private int attempt = 1;
     private Endpoint submitter = Identity.generate(new SecureRandom()).endpoint();
     private MemberName submitterName = MemberName.of("alice");
     private volatile CallPart result = EMPTY;
-    private volatile boolean givenUp;
+
+    @GuardedBy("this")
+    private final Map<String, CallPart> steps = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final Map<String, Duration> sleeps = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final List<String> reports = new ArrayList<>();
+
+    @GuardedBy("this")
+    private Optional<CallException> cancellation = Optional.empty();
+
+    @GuardedBy("this")
+    private Optional<Thread> thread = Optional.empty();
+
+    @GuardedBy("this")
+    private boolean isAsleep;
 
     /** Creates a job with text. */
     public FakeJob(String text) {
@@ -70,20 +99,140 @@ public final class FakeJob implements IncomingJob {
         return this;
     }
 
+    /** Sets a header. */
+    public FakeJob header(String name, String value) {
+        options = options.header(name, value);
+        return this;
+    }
+
+    /** Sets the text that an earlier attempt has stored for a step. */
+    public FakeJob storedStep(String name, String text) {
+        storeStep(name, MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));
+        return this;
+    }
+
     /**
-     * Runs a handler on this thread, and returns its result.
+     * Runs a handler on this thread, and returns its result. After a sleep, it runs the handler again at once.
      *
-     * @throws CallException {@code abandoned} if the handler gives up
+     * @throws CallException {@code abandoned} if the handler gives up or hands the job back, or the code of a cancellation
      * @throws Exception what the handler throws
      */
     public CallPart run(JobHandler handler) throws Exception {
-        result = EMPTY;
-        givenUp = false;
-        handler.handle(this);
-        if (givenUp) {
-            throw new CallException(CallException.ABANDONED, "the handler has given the job up");
+        try {
+            do {
+                begin();
+                try {
+                    handler.handle(this);
+                } catch (Exception e) {
+                    if (!isCancelled()) {
+                        throw e;
+                    }
+                }
+            } while (wake());
+            requireRunning();
+            return result;
+        } finally {
+            end();
         }
-        return result;
+    }
+
+    private synchronized void begin() {
+        requireRunning();
+        result = EMPTY;
+        thread = Optional.of(Thread.currentThread());
+    }
+
+    private synchronized boolean wake() {
+        boolean wasAsleep = isAsleep;
+        isAsleep = false;
+        return wasAsleep;
+    }
+
+    private synchronized void end() {
+        if (cancellation.isPresent()) {
+            boolean unused = Thread.interrupted();
+        }
+        thread = Optional.empty();
+        cancellation = Optional.empty();
+        isAsleep = false;
+    }
+
+    private void requireRunning() {
+        cancellation().ifPresent(reason -> {
+            throw reason;
+        });
+    }
+
+    /** Interrupts the handler, as a queue does when its job is cancelled. Any thread may call it. */
+    public void cancel() {
+        cancel(CallException.CANCELLED);
+    }
+
+    /** Interrupts the handler with another code, such as {@code time-limit}. */
+    public synchronized void cancel(String code) {
+        cancellation = Optional.of(new CallException(code, "the attempt was cancelled"));
+        thread.ifPresent(Thread::interrupt);
+    }
+
+    /** Returns the values of the stored steps, in their order. */
+    public synchronized Map<String, CallPart> steps() {
+        Map<String, CallPart> values = new LinkedHashMap<>(steps);
+        values.keySet().removeAll(sleeps.keySet());
+        return values;
+    }
+
+    /** Returns the sleeps so far, in their order. */
+    public synchronized Map<String, Duration> sleeps() {
+        return new LinkedHashMap<>(sleeps);
+    }
+
+    /** Returns the texts that the handler has given to {@link #progress}. */
+    public synchronized List<String> reports() {
+        return List.copyOf(reports);
+    }
+
+    @Override
+    public Map<String, String> headers() {
+        return options.headers();
+    }
+
+    @Override
+    public synchronized void progress(String text) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > MOST_LENGTH) {
+            throw new MalformedException("progress", "it has at most 256 bytes: store larger values as steps");
+        }
+        reports.add(text);
+    }
+
+    @Override
+    public synchronized Optional<CallPart> findStep(String name) {
+        if (name.isEmpty() || name.length() > MOST_LENGTH) {
+            throw new MalformedException("step", "it must have 1 to 256 characters of Unicode");
+        }
+        requireRunning();
+        return Optional.ofNullable(steps.get(name));
+    }
+
+    @Override
+    public synchronized CallPart storeStep(String name, MessageType type, byte[] bytes) {
+        if (findStep(name).isEmpty() && steps.size() >= MOST_STEPS) {
+            throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
+        }
+        return steps.computeIfAbsent(name, first -> limited(type, bytes));
+    }
+
+    @Override
+    public synchronized void sleep(String name, Duration duration) {
+        JobRequest unused = options.delay(duration); // a sleep has the range of a delay
+        if (findStep(name).isEmpty()) {
+            storeStep(name, MessageType.BYTES, new byte[0]);
+            sleeps.put(name, duration);
+            isAsleep = true;
+            throw new JobSleepException(Instant.now().plus(duration));
+        }
+        if (!sleeps.containsKey(name)) {
+            throw new MalformedException("step", "a step of this job has the name of this sleep: give each a name of its own");
+        }
     }
 
     @Override
@@ -113,21 +262,30 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public boolean isCancelled() {
-        return givenUp;
+        return cancellation().isPresent();
     }
 
     @Override
-    public void giveUp() {
-        givenUp = true;
+    public synchronized Optional<CallException> cancellation() {
+        return isAsleep ? Optional.of(new CallException(CallException.CANCELLED, "the job sleeps")) : cancellation;
+    }
+
+    @Override
+    public synchronized void giveUp() {
+        cancellation = cancellation.or(() -> Optional.of(new CallException(CallException.ABANDONED, "the handler has given the job up")));
     }
 
     @Override
     public void reply(MessageType type, byte[] bytes) {
+result = limited(type, bytes);
+}
+
+private static CallPart limited(MessageType type, byte[] bytes) {
         if (bytes.length > JobRequest.MAX_BYTES) {
             throw new CallException(
                     CallException.TOO_LARGE,
-                    "the result has " + bytes.length + " bytes, more than " + JobRequest.MAX_BYTES);
+                    "the value has " + bytes.length + " bytes, more than " + JobRequest.MAX_BYTES);
         }
-        result = new CallPart(type, bytes.clone());
+        return new CallPart(type, bytes.clone());
     }
 }

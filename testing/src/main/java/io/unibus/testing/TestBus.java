@@ -30,8 +30,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Methods throw {@link IllegalStateException} if the node fails or refuses a name.
  */
 public final class TestBus implements BeforeAllCallback, AfterAllCallback, AfterEachCallback, AutoCloseable {
-    private static final RoomPolicy POLICY =
-            RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 64 << 20));
+    private static final HistoryPolicy LIMITS = new HistoryPolicy(Duration.ofDays(1), 64 << 20);
 
     @GuardedBy("this")
     private final Map<String, Profile> profiles = new HashMap<>();
@@ -70,8 +69,17 @@ public final class TestBus implements BeforeAllCallback, AfterAllCallback, After
 
     /** Creates an encrypted room with a history, and returns it as a new client of each user has it, in the order of the names. */
     public List<BusRoom> room(String subject, String owner, String... members) {
+        return create(RoomPolicy.DEFAULT.withHistory(LIMITS), subject, owner, members);
+    }
+
+    /** Creates a queue for jobs, like {@link #room}. */
+    public List<BusRoom> queue(String subject, String owner, String... members) {
+        return create(RoomPolicy.DEFAULT.withQueue(LIMITS), subject, owner, members);
+    }
+
+    private List<BusRoom> create(RoomPolicy policy, String subject, String owner, String... members) {
         BusRoom room =
-                connect(owner).createRoom(Optional.of(new Subject(subject)), POLICY, Optional.of(MemberName.of(owner)));
+                connect(owner).createRoom(Optional.of(new Subject(subject)), policy, Optional.of(MemberName.of(owner)));
         for (String member : members) {
             room.invite(profile(member).identity().endpoint(), member);
         }

@@ -34,9 +34,8 @@ final class RequestParams {
         if (last.isPresent() && route.query().contains("after")) {
             params = params.without("from").without("ago_ms").with("after", last.get());
         }
-        Optional<String> error = params.text("error");
-        if (error.isPresent()) {
-            JsonMap failure = Json.object().with("code", error.get());
+        if (route.query().contains("error") && !params.fields().isEmpty()) { // its whole query describes the error
+            JsonMap failure = params.without("error").withOptional("code", params.text("error"));
             return params.with("error", body.length == 0 ? failure : failure.with("message", new String(body, UTF_8)));
         }
         Optional<String> type = exchange.header("Content-Type");
@@ -73,15 +72,15 @@ final class RequestParams {
 
     private static JsonMap add(JsonMap params, String name, String value) {
         return switch (name) {
-            case "workers", "allow" -> {
-                List<Json> endpoints = new ArrayList<>(params.array(name));
-                Arrays.stream(value.split(",", -1)).forEach(endpoint -> endpoints.add(Json.of(endpoint)));
-                yield params.with(name, Json.array(endpoints));
+            case "workers", "allow", "phases" -> {
+                List<Json> elements = new ArrayList<>(params.array(name));
+                Arrays.stream(value.split(",", -1)).forEach(element -> elements.add(Json.of(element)));
+                yield params.with(name, Json.array(elements));
             }
             case "header" -> {
                 String[] header = value.split(":", 2);
                 if (header.length < 2) {
-                    throw GatewayException.invalidParams("give a header of the call as header=NAME:VALUE");
+                    throw GatewayException.invalidParams("give a header as header=NAME:VALUE");
                 }
                 yield params.with(
                         "headers",
@@ -98,10 +97,10 @@ final class RequestParams {
 
     /** Leaves a value that does not fit its name as text, which the operation refuses. */
     private static Json typed(String name, String value) {
-        if (name.matches(".*_ms|limit|concurrency|attempts|seq") && value.matches("-?\\d{1,18}")) {
+        if (name.matches(".*_ms|limit|concurrency|attempts|seq|priority|rate_starts") && value.matches("-?\\d{1,18}")) {
             return Json.of(Long.parseLong(value));
         }
-        if (name.matches("two_way|idempotent") && value.matches("true|false|")) {
+        if (name.matches("two_way|idempotent|permanent|confirms_end") && value.matches("true|false|")) {
             return Json.of(!value.equals("false"));
         }
         return Json.of(value);

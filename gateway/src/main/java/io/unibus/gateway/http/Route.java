@@ -26,6 +26,7 @@ public record Route(String method, String path, String operation, Body body, Lis
     private static final String START = "from after ago_ms max_age_ms saved";
     private static final String TARGET = "timeout_ms header workers idempotent";
     private static final String OFFER = "description concurrency allow";
+    private static final String JOB = "service lease_ms attempts priority group time_limit_ms backoff_ms header";
 
     /** All routes. */
     public static final List<Route> ALL = List.of(
@@ -54,14 +55,23 @@ public record Route(String method, String path, String operation, Body body, Lis
             get(ROOM + "/serve/{service}", "serve", OFFER),
             get(ROOM + "/present", "present", ""),
             get(ROOM + "/presence", "presence", ""),
-            get(ROOM + "/jobs", "jobs.list", ""),
-            post(ROOM + "/jobs", "jobs.submit", Body.OPTIONAL_CONTENT, "service key lease_ms attempts"),
+            get(ROOM + "/jobs", "jobs.list", "phases limit"),
+            post(ROOM + "/jobs", "jobs.submit", Body.OPTIONAL_CONTENT, JOB + " key delay_ms at"), post(ROOM + "/job-batches", "jobs.submit_all", Body.FIELDS, ""),
             get(ROOM + "/jobs/{id}", "jobs.get", ""),
             get(ROOM + "/jobs/{id}/result", "jobs.wait", "timeout_ms"),
-            get(ROOM + "/work/{service}", "work", OFFER),
+            get(ROOM + "/jobs/{id}/content", "jobs.content", ""),
+post(ROOM + "/jobs/{id}/cancel", "jobs.cancel", Body.NONE, ""),post(ROOM + "/jobs/{id}/retry", "jobs.retry", Body.NONE, ""),post(ROOM + "/jobs/{id}/forget", "jobs.forget", Body.NONE, ""),
+get(ROOM + "/job-stats", "jobs.stats", ""), get(ROOM + "/schedules", "schedules.list", ""),
+post(ROOM + "/schedules/{name}", "schedules.set", Body.OPTIONAL_CONTENT, JOB + " cron zone"),
+delete(ROOM + "/schedules/{name}", "schedules.remove"),
+get(ROOM + "/work/{service}", "work", OFFER + " rate_starts rate_period_ms confirms_end"),
+post("/streams/{stream}/progress", "progress", Body.FIELDS, ""),
+get("/streams/{stream}/steps/{name}", "steps.find", ""),
+post("/streams/{stream}/steps/{name}", "steps.store", Body.CONTENT, ""),
+post("/streams/{stream}/sleeps/{name}", "sleep", Body.NONE, "duration_ms"),
             post("/streams/{stream}/ack", "ack", Body.NONE, "seq"),
             post("/streams/{stream}/send", "send", Body.CONTENT, ""),
-            post("/streams/{stream}/finish", "finish", Body.OPTIONAL_CONTENT, "error"),
+            post("/streams/{stream}/finish", "finish", Body.OPTIONAL_CONTENT, "error permanent retry_after_ms"),
             delete("/streams/{stream}", "cancel"));
 
     private static Route get(String path, String operation, String query) {

@@ -1,5 +1,6 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.gateway.session.HandlerError;
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.RoomSubscription;
@@ -78,7 +79,7 @@ final class CallOperations {
             }
 
             @Override
-            public void finish(Optional<Content> last, Optional<CallException> error) {
+            public void finish(Optional<Content> last, Optional<HandlerError> error) {
                 last.ifPresent(this::send);
                 call.finish();
             }
@@ -132,7 +133,7 @@ final class CallOperations {
     private static void handle(OpenRequest service, IncomingCall call) {
         IncomingStream incoming = new IncomingStream(service, part -> call.send(part.type(), part.bytes()));
         try {
-            if (incoming.announce(describe(call), 0)) {
+            if (IncomingStream.announce(service, incoming.stream(), describe(call), 0)) {
                 // Another thread reads, since the program may finish while that waits for a part.
                 service.gateway().threads().execute(() -> readParts(call, incoming));
             }
@@ -146,14 +147,10 @@ final class CallOperations {
     }
 
     private static JsonMap describe(IncomingCall call) {
-        JsonMap headers = Json.object();
-        for (Map.Entry<String, String> header : call.headers().entrySet()) {
-            headers = headers.with(header.getKey(), header.getValue());
-        }
         JsonMap fields = Json.object()
                 .with("service", call.service())
                 .with("caller", JsonViews.instance(call.caller()))
-                .with("headers", headers);
+                .with("headers", JsonViews.headers(call.headers()));
         return call.timeLeft()
                 .map(left -> fields.with("time_left_ms", left.toMillis()))
                 .orElse(fields);

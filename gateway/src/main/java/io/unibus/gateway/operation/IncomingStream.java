@@ -1,5 +1,6 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.gateway.session.HandlerError;
 import io.unibus.client.CallException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.gateway.json.Json;
@@ -15,22 +16,20 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** An incoming call or job, between the client's handler, which waits here, and the program that answers. Thread-safe. */
+/** An incoming call, between the client's handler, which waits here, and the program that answers. Thread-safe. */
 final class IncomingStream {
     private record Answer(Optional<Content> last, Optional<CallException> error) {}
 
-    private final OpenRequest service;
     private final OpenRequest stream;
 
     /** The program's answer; empty if the stream has ended without one. */
     private final CompletableFuture<Optional<Answer>> answer = new CompletableFuture<>();
 
     /**
-     * @param service the request of {@code serve} or {@code work}
+     * @param service the request of {@code serve}
      * @param sender sends a part before the last
      */
     IncomingStream(OpenRequest service, Consumer<Content> sender) {
-        this.service = service;
         this.stream = service.session().incoming(new PartSink() {
             @Override
             public void send(Content part) {
@@ -38,8 +37,8 @@ final class IncomingStream {
             }
 
             @Override
-            public void finish(Optional<Content> last, Optional<CallException> error) {
-                answered(new Answer(last, error));
+            public void finish(Optional<Content> last, Optional<HandlerError> error) {
+                answered(new Answer(last, error.map(HandlerError::forCall)));
             }
         });
         stream.onCutShort(() -> answer.complete(Optional.empty()));
@@ -64,8 +63,8 @@ final class IncomingStream {
         return stream;
     }
 
-    /** Tells the program of it, and returns false if the offer has ended first. */
-    boolean announce(JsonMap fields, int bytes) throws InterruptedException {
+    /** Tells the program of an incoming call or job, and returns false if the offer has ended first. */
+    static boolean announce(OpenRequest service, OpenRequest stream, JsonMap fields, int bytes) throws InterruptedException {
         boolean isTold = false;
         try {
             isTold = !stream.isEnded()
@@ -87,7 +86,7 @@ final class IncomingStream {
      *
      * @param reply takes the last part
      * @throws CallException the program's error
-     * @throws InterruptedException when the call has ended, or the job is lost
+     * @throws InterruptedException when the call has ended
      */
     boolean awaitAnswer(Consumer<Content> reply) throws InterruptedException {
         Optional<Answer> given;

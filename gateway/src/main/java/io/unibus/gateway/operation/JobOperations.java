@@ -1,5 +1,16 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.client.job.JobDetails;
+import java.util.ArrayList;
+import io.unibus.gateway.view.JobViews;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import io.unibus.client.job.BulkSubmitException;
+import java.util.Set;
+import io.unibus.client.job.JobPhase;
+import java.util.List;
+import io.unibus.client.ClientException;
+import io.unibus.client.job.JobInfo;
 import io.unibus.client.CallException;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.IncomingJob;
@@ -20,36 +31,114 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** The methods for jobs. */
+/** The methods that submit, show and change jobs and schedules. */
 final class JobOperations {
+    private static final Set<JobPhase> KEPT = Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING, JobPhase.FAILED);
+    private static final int MOST_SUBMITTED = 10_000;
+
+    /** The size of a list that leaves room in a line for the rest of the response. */
+    private static final int MOST_LIST_BYTES = Content.LINE_BYTES - (1 << 20);
+
     private JobOperations() {}
 
     static JsonMap submit(OpenRequest request, JsonMap params) {
-        JobRequest job = JobRequest.to(params.requiredText("service"));
-        Optional<Content> body = Content.read(params);
-        job = body.isPresent() ? job.bytes(body.get().type(), body.get().bytes()) : job;
-        job = params.text("key").map(job::key).orElse(job);
-        job = Params.duration(params, "lease_ms").map(job::lease).orElse(job);
-        job = Params.count(params, "attempts", Integer.MAX_VALUE)
-                .map(job::attempts)
-                .orElse(job);
-        return JsonViews.job(request.room(params).jobs().submit(job).info());
+        JobRequest job = JobParams.request(params);
+        JobQueue jobs = request.room(params).jobs();
+        return view(jobs, jobs.submit(job));
+    }
+
+    /** Stores the jobs before the first that is malformed or refused, so that the length of {@code accepted} names that one. */
+    static JsonMap submitAll(OpenRequest request, JsonMap params) {
+        if (params.get("jobs").isEmpty() || params.array("jobs").size() > MOST_SUBMITTED) {
+            throw GatewayException.invalidParams("the field jobs must be an array of at most " + MOST_SUBMITTED + " jobs");
+        }
+        JobQueue jobs = request.room(params).jobs();
+        List<JobRequest> wellFormed = new ArrayList<>();
+        try {
+            for (Json job : params.array("jobs")) {
+                if (!(job instanceof JsonMap fields)) {
+                    throw GatewayException.invalidParams("the field jobs must be an array of objects");
+                }
+                wellFormed.add(JobParams.request(fields));
+            }
+        } catch (GatewayException | IllegalArgumentException | ClientException e) {
+            throw GatewayException.of(e).with("accepted", store(jobs, wellFormed));
+        }
+        return Json.object().with("jobs", store(jobs, wellFormed));
+    }
+
+    private static Json store(JobQueue jobs, List<JobRequest> requests) {
+        try {
+            return JsonViews.list(jobs.submitAll(requests), job -> view(jobs, job));
+        } catch (BulkSubmitException e) {
+            throw GatewayException.of(e.reason()).with("accepted", JsonViews.list(e.accepted(), job -> view(jobs, job)));
+        }
     }
 
     static JsonMap get(OpenRequest request, JsonMap params) {
-        return JsonViews.job(find(request, params).info());
+        return view(request.room(params).jobs(), find(request, params));
+    }
+
+    private static JsonMap view(JobQueue jobs, JobHandle job) {
+        JobInfo info = job.info();
+        JsonMap fields = jobs.isQueue() && info.state() != JobInfo.State.EXPIRED ? JobViews.job(job.details()) : JobViews.job(info);
+        return job.isDuplicate() ? fields.with("duplicate", true) : fields;
+    }
+
+    static JsonMap content(OpenRequest request, JsonMap params) {
+        return JobViews.content(find(request, params).request()
+                .orElseThrow(() -> new CallException(CallException.EXPIRED, "the job has ended, and the queue no longer has its content")));
+    }
+
+    /** Returns the code of a method that changes one job. */
+    static BiFunction<OpenRequest, JsonMap, JsonMap> change(Predicate<JobHandle> change) {
+        return (request, params) -> Json.object().with("changed", change.test(find(request, params)));
     }
 
     private static JobHandle find(OpenRequest request, JsonMap params) {
         return request.room(params)
                 .jobs()
                 .find(params.requiredText("id"))
-                .orElseThrow(() -> new GatewayException("job-not-found", "the room's history has no job with this id"));
+                .orElseThrow(() -> new GatewayException("job-not-found", "the room has no job with this id"));
     }
 
     static JsonMap list(OpenRequest request, JsonMap params) {
-        return Json.object()
-                .with("jobs", JsonViews.list(request.room(params).jobs().list(), JsonViews::job));
+        Optional<Set<JobPhase>> phases = JobParams.phases(params);
+        int limit = Params.count(params, "limit", Integer.MAX_VALUE).orElse(Integer.MAX_VALUE);
+        JobQueue jobs = request.room(params).jobs();
+        return Json.object().with("jobs", jobs.isQueue() || phases.isPresent()
+                ? withinLine(jobs.list(phases.orElse(KEPT), limit))
+                : JsonViews.list(jobs.list().stream().limit(limit).toList(), JobViews::job));
+    }
+
+    private static Json withinLine(List<JobDetails> jobs) {
+        List<Json> views = new ArrayList<>();
+        long bytes = 0;
+        for (JobDetails job : jobs) {
+            JsonMap view = JobViews.job(job);
+            bytes += view.toBytes().length;
+            if (bytes > MOST_LIST_BYTES) {
+                throw new GatewayException("too-large", "only " + views.size() + " of these " + jobs.size() + " jobs fit into a response: give a limit");
+            }
+            views.add(view);
+        }
+        return Json.array(views);
+    }
+
+    static JsonMap stats(OpenRequest request, JsonMap params) {
+        return JobViews.stats(request.room(params).jobs().stats());
+    }
+
+    static JsonMap schedule(OpenRequest request, JsonMap params) {
+        return JobViews.schedule(request.room(params).jobs().schedule(params.requiredText("name"), params.requiredText("cron"), JobParams.zone(params), JobParams.request(params)));
+    }
+
+    static JsonMap schedules(OpenRequest request, JsonMap params) {
+        return Json.object().with("schedules", JsonViews.list(request.room(params).jobs().schedules(), JobViews::schedule));
+    }
+
+    static JsonMap unschedule(OpenRequest request, JsonMap params) {
+        return Json.object().with("changed", request.room(params).jobs().unschedule(params.requiredText("name")));
     }
 
     static void await(OpenRequest request, JsonMap params) {
@@ -70,35 +159,5 @@ final class JobOperations {
                         .toJson()
                         .with("worker", done.worker().nkey())
                         .with("attempt", done.attempt()));
-    }
-
-    static void work(OpenRequest request, JsonMap params) {
-        ServiceOffer offer = Params.offer(params);
-        JobQueue jobs = request.roomUntilItEnds(params).jobs();
-        IncomingStream.offer(request, () -> jobs.work(offer, job -> handle(request, job)));
-    }
-
-    private static void handle(OpenRequest service, IncomingJob job) {
-        IncomingStream incoming = new IncomingStream(service, part -> {
-            throw GatewayException.invalidParams("a job has one result: give it to finish");
-        });
-        Content content = new Content(job.type(), job.bytes());
-        JsonMap fields = Json.object()
-                .with("id", job.id())
-                .with("service", job.service())
-                .with("attempt", job.attempt())
-                .with("submitter", job.submitter().nkey())
-                .withOptional("submitter_name", job.submitterName().map(MemberName::value))
-                .withAll(content.toJson());
-        try {
-            if (!incoming.announce(fields, content.bytes().length)
-                    || !incoming.awaitAnswer(result -> job.reply(result.type(), result.bytes()))) {
-                job.giveUp();
-            }
-        } catch (InterruptedException e) {
-            job.giveUp();
-            incoming.lost(new CallException(CallException.CANCELLED, "this worker has lost the job"));
-            Thread.currentThread().interrupt();
-        }
     }
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 /** Reads the kinds of fields that several methods have. */
 final class Params {
     /** The longest duration, which is far from overflowing in nanoseconds. */
-    private static final Duration LONGEST = Duration.ofDays(36_500);
+    static final Duration LONGEST = Duration.ofDays(36_500);
 
     private Params() {}
 
@@ -29,7 +29,7 @@ final class Params {
         return within(params, name, 1, most).map(Long::intValue);
     }
 
-    private static Optional<Long> within(JsonMap params, String name, long least, long most) {
+    static Optional<Long> within(JsonMap params, String name, long least, long most) {
         Optional<Long> number = params.integer(name);
         if (number.filter(value -> value < least || value > most).isPresent()) {
             throw GatewayException.invalidParams("the field " + name + " must be from " + least + " to " + most);

@@ -1,5 +1,6 @@
 package io.unibus.gateway.session;
 
+import java.util.Optional;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
@@ -128,6 +129,12 @@ public final class ClientEvents implements ClientListener {
     public void onMemberRevoked(RoomId room, ChainMember member) {
         LOGGING.onMemberRevoked(room, member);
         tell("member-revoked", in(room).withAll(JsonViews.markRevoked(JsonViews.member(member), true)));
+    }
+
+    @Override
+    public void onFalseCheckpoint(RoomId room, Optional<Endpoint> author) {
+        LOGGING.onFalseCheckpoint(room, author);
+        tell("false-checkpoint", in(room).withOptional("author", author.map(Endpoint::nkey)));
     }
 
     @Override

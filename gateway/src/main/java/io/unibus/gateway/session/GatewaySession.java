@@ -111,7 +111,8 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             throw new GatewayException("invalid-request", "a stream needs an id");
         }
         Executor place = switch (operation.place()) {
-            case WORKER -> gateway.workers();
+            case AT_ONCE -> Runnable::run;
+case WORKER -> gateway.workers();
             case OWN_THREAD -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
             case REGISTRY ->
@@ -125,7 +126,9 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             request.expectParts();
         }
         run(request, place, () -> {
-            awaitSpace(request);
+            if (operation.place() != Operation.Place.AT_ONCE) {
+awaitSpace(request);
+}
             if (!request.isEnded()) {
                 operation.code().accept(request, params);
             }
@@ -139,8 +142,8 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
                     "unknown-stream", "this stream has ended, or takes no parts: there is nothing to send to");
         }
         Optional<Content> content = isLast ? Content.read(params) : Optional.of(Content.required(params));
-        Optional<CallException> error =
-                params.object("error").filter(given -> isLast).map(GatewaySession::handlerError);
+        Optional<HandlerError> error =
+                params.object("error").filter(given -> isLast).map(HandlerError::read);
         if (error.isPresent() && (content.isPresent() || !stream.isIncoming())) {
             throw GatewayException.invalidParams(
                     "only an incoming stream can finish with an error, and then without content");
@@ -162,12 +165,6 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             }
             request.succeed(Json.object());
         });
-    }
-
-    private static CallException handlerError(JsonMap error) {
-        return new CallException(
-                error.text("code").orElse(CallException.FAILED),
-                error.text("message").orElse("the handler has failed"));
     }
 
     private OpenRequest add(OpenRequest request) {
@@ -207,6 +204,11 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         stream.expectParts();
         stream.sendTo(sink);
         return add(stream);
+    }
+
+    @Override
+    public Optional<PartSink> findIncoming(JsonMap params) {
+        return Optional.ofNullable(open.get(streamOf(params))).filter(OpenRequest::isIncoming).map(OpenRequest::awaitSink);
     }
 
     /** Keeps new work, and so its answer, from adding to what a program does not read. */

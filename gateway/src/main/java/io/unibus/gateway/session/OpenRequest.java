@@ -42,6 +42,9 @@ public final class OpenRequest {
         /** Opens a stream for an incoming call or job. */
         OpenRequest incoming(PartSink sink);
 
+        /** Returns the other side of the incoming stream that the params name; empty if that has ended. */
+        Optional<PartSink> findIncoming(JsonMap params);
+
         /** Frees the id of a request. */
         void ended(OpenRequest request);
     }
@@ -64,6 +67,7 @@ public final class OpenRequest {
     private final AtomicBoolean isReleased = new AtomicBoolean();
     private volatile boolean hasCodeReturned;
     private volatile boolean isEnded;
+    private volatile boolean isCancelled;
     private volatile boolean takesParts;
 
     /**
@@ -95,6 +99,11 @@ public final class OpenRequest {
     public boolean isEnded() {
         return isEnded;
     }
+
+    /** Returns whether the program has asked for its end. */
+    public boolean isCancelled() {
+ return isCancelled;
+}
 
     public ItemWindow items() {
         return items;
@@ -223,6 +232,7 @@ public final class OpenRequest {
 
     /** Ends at the program's wish. */
     public void cancel() {
+ isCancelled = true;
         GatewayException error = new GatewayException("cancelled", "the program has cancelled the request");
         if (isIncoming()) {
             end(Optional.of(error), () -> {});

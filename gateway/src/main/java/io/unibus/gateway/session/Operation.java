@@ -11,6 +11,8 @@ import java.util.function.BiConsumer;
 public record Operation(OpenRequest.Kind kind, Place place, BiConsumer<OpenRequest, JsonMap> code) {
     /** The places at which the code of a method runs. */
     public enum Place {
+        /** On the thread that has read the request, for code that never waits. */
+        AT_ONCE,
         WORKER,
         OWN_THREAD,
         /** After the session's earlier requests of this method in this room. */

@@ -10,5 +10,5 @@ public interface PartSink {
     void send(Content part);
 
     /** Ends the program's side. Does not block for an incoming stream. */
-    void finish(Optional<Content> last, Optional<CallException> error);
+    void finish(Optional<Content> last, Optional<HandlerError> error);
 }

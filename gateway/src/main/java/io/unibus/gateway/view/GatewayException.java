@@ -66,6 +66,7 @@ public final class GatewayException extends RuntimeException {
 
     private final String code;
     private final int number;
+    private final transient JsonMap details;
 
     /** Creates a failure of the gateway itself. */
     public GatewayException(String code, String message) {
@@ -73,7 +74,12 @@ public final class GatewayException extends RuntimeException {
     }
 
     private GatewayException(String code, int number, String message, @Nullable Throwable cause) {
+        this(code, number, message, cause, Json.object());
+    }
+
+    private GatewayException(String code, int number, String message, @Nullable Throwable cause, JsonMap details) {
         super(message, cause);
+        this.details = details;
         this.code = code;
         this.number = number;
     }
@@ -118,6 +124,16 @@ public final class GatewayException extends RuntimeException {
         return new GatewayException("closed", "the gateway is ending");
     }
 
+    /** Returns this error with a further field for the program. */
+    public GatewayException with(String name, Json value) {
+        return new GatewayException(code, number, getMessage(), getCause(), details.with(name, value));
+    }
+
+    /** Returns its further fields. */
+    public JsonMap details() {
+        return details;
+    }
+
     public String code() {
         return code;
     }
@@ -147,7 +163,7 @@ public final class GatewayException extends RuntimeException {
 
     /** Returns the error object of JSON-RPC. */
     public JsonMap toJson() {
-        JsonMap data = Json.object().with("code", code).withOptional("ran", ran());
+        JsonMap data = Json.object().with("code", code).withOptional("ran", ran()).withAll(details);
         return Json.object()
                 .with("code", number)
                 .with("message", getMessage())

@@ -40,6 +40,12 @@ public final class JsonViews {
         return list(endpoints, endpoint -> Json.of(endpoint.nkey()));
     }
 
+    public static JsonMap headers(Map<String, String> headers) {
+        Map<String, Json> fields = new LinkedHashMap<>();
+        headers.forEach((name, value) -> fields.put(name, Json.of(value)));
+        return JsonMap.of(fields);
+    }
+
     public static JsonMap room(RoomRef room) {
         JsonMap fields = Json.object()
                 .with("room_id", room.roomId().value())
@@ -52,7 +58,7 @@ public final class JsonViews {
                         .with("max_age_ms", kept.maxAge().toMillis())
                         .with("max_bytes", kept.maxBytes()))
                 .map(history -> fields.with("history", history))
-                .orElse(fields);
+.map(kept -> room.policy().isQueue() ? kept.with("queue", true) : kept)                .orElse(fields);
     }
 
     public static JsonMap member(Member member) {
@@ -134,21 +140,5 @@ public final class JsonViews {
                 .with("description", service.description())
                 .with("capacity", service.capacity())
                 .with("takes_jobs", service.takesJobs());
-    }
-
-    public static JsonMap job(JobInfo job) {
-        return Json.object()
-                .with("id", job.id())
-                .with("service", job.service())
-                .withOptional("key", job.key())
-                .with("state", word(job.state()))
-                .withOptional("error", job.error())
-                .with("attempts", job.attempts())
-                .with("max_attempts", job.maxAttempts())
-                .with("submitted_at", job.submitted().toString())
-                .with("submitter", job.submitter().nkey())
-                .withOptional("submitter_name", job.submitterName().map(MemberName::value))
-                .withOptional("worker", job.worker().map(Endpoint::nkey))
-                .withOptional("worker_name", job.workerName().map(MemberName::value));
     }
 }

@@ -1,12 +1,11 @@
 // Shows who and what is in a room: members, services, jobs and the fingerprint.
 
 import { confirmRemoval } from './dialogs.js';
+import { SHOWN_JOBS } from './room.js';
 import { avatar, button, byId, counted, el, fill, time } from './dom.js';
 
 /** @import { Room, Target } from './room.js' */
 /** @import { Job, Member } from './types.js' */
-
-const SHOWN_JOBS = 8;
 
 /**
  * @param {Room | undefined} room
@@ -34,13 +33,13 @@ export function showDetails(room, me, choose) {
   byId('services-section').hidden = targets.length === 0;
   fill(byId('services'), [id, targets, members], () => targets.map((target) => serviceRow(room, target, choose)));
 
-  const isOpen = (/** @type {Job} */ job) => Number(job.state === 'waiting' || job.state === 'running');
-  const jobs = room.jobs.toSorted((a, b) => isOpen(b) - isOpen(a) || Date.parse(b.submitted_at) - Date.parse(a.submitted_at));
+  const rank = (/** @type {Job} */ job) => ['waiting', 'running'].indexOf(job.state);
+  const jobs = room.jobs.toSorted((a, b) => rank(b) - rank(a) || Date.parse(b.submitted_at) - Date.parse(a.submitted_at));
   byId('jobs-section').hidden = jobs.length === 0 && !room.jobsProblem;
   fill(byId('jobs'), [id, jobs.slice(0, SHOWN_JOBS), jobs.length, room.jobsProblem], () => [
     room.jobsProblem && el('li', 'problem', `Not up to date: ${room.jobsProblem}`),
     ...jobs.slice(0, SHOWN_JOBS).map((job) => jobRow(room, job)),
-    jobs.length > SHOWN_JOBS && el('li', 'hint', `and ${counted(jobs.length - SHOWN_JOBS, 'more job')}: unibus job list`),
+    jobs.length > SHOWN_JOBS && el('li', 'hint', `and ${room.info.queue ? 'more jobs' : counted(jobs.length - SHOWN_JOBS, 'more job')}: unibus job list`),
   ]);
 
   byId('fingerprint-section').hidden = !room.fingerprint;
@@ -97,6 +96,6 @@ function jobRow(room, job) {
     'li',
     '',
     el('div', '', title, about, job.error && el('bdi', 'problem', job.error)),
-    el('span', `pill ${job.state}`, job.state),
+    el('span', `pill ${job.state}`, job.phase ?? job.state),
   );
 }

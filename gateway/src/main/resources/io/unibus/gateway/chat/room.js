@@ -13,6 +13,9 @@ import { GatewayError, pause, RETRY_MS } from './gateway.js';
  *   problem?: string, stop: AbortController }} Call
  */
 
+export const SHOWN_JOBS = 8;
+/** A queue is asked for each of these, so that many jobs of one kind hide no other. */
+const LISTED_PHASES = [['waiting', 'delayed'], ['running'], ['failed'], ['done', 'cancelled']];
 const KEPT_MESSAGES = 500;
 const KEPT_NOTICES = 200;
 const KEPT_ANSWER = 200_000;
@@ -225,7 +228,11 @@ export class Room {
   async refreshJobs() {
     if (!this.isUsable || !this.isLoaded || !this.info.history || !this.info.encrypted) return;
     try {
-      this.jobs = (await this.ask('jobs.list')).jobs;
+      const queries = this.info.queue ? LISTED_PHASES.map((phases) => ({ phases, limit: SHOWN_JOBS + 1 })) : [{}];
+      /** @type {Map<string, Job>} a job may move on between two queries */
+      const jobs = new Map();
+      for (const query of queries) for (const job of (await this.ask('jobs.list', query)).jobs) jobs.set(job.id, job);
+      this.jobs = [...jobs.values()];
       this.jobsProblem = '';
     } catch (thrown) {
       this.jobsProblem = GatewayError.of(thrown).message;
@@ -323,6 +330,8 @@ export class Room {
         return `Messages are lost: ${detail}`;
       case 'refused':
         return `A message was refused: ${detail}`;
+      case 'false-checkpoint':
+ return `${author ? `{${author}}` : 'A member or a node'} stored a false checkpoint: jobs can be lost or run again`;
       case 'rekey-due':
         return 'Somebody who has gone still has the key of this room, until an owner rekeys it';
       case 'room-denied':

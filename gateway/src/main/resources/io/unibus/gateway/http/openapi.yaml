@@ -329,6 +329,8 @@ paths:
       summary: List the jobs
       parameters:
         - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/phases"
+        - $ref: "#/components/parameters/limit"
       responses:
         "200":
           description: Done.
@@ -343,6 +345,13 @@ paths:
         - $ref: "#/components/parameters/key"
         - $ref: "#/components/parameters/lease_ms"
         - $ref: "#/components/parameters/attempts"
+        - $ref: "#/components/parameters/delay_ms"
+        - $ref: "#/components/parameters/at"
+        - $ref: "#/components/parameters/priority"
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/time_limit_ms"
+        - $ref: "#/components/parameters/backoff_ms"
+        - $ref: "#/components/parameters/header"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "200":
@@ -384,10 +393,178 @@ paths:
         - $ref: "#/components/parameters/description"
         - $ref: "#/components/parameters/concurrency"
         - $ref: "#/components/parameters/allow"
+        - $ref: "#/components/parameters/rate_starts"
+        - $ref: "#/components/parameters/rate_period_ms"
+        - $ref: "#/components/parameters/confirms_end"
       responses:
         "200":
           description: Events.
           content: {text/event-stream: {x-item: {$ref: "#/components/schemas/IncomingJob"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/job-batches:
+    post:
+      operationId: jobs.submit_all
+      summary: Submit up to 10,000 jobs in their order; after a refusal, `accepted` lists those that were stored
+      parameters:
+        - $ref: "#/components/parameters/room"
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/NewJobs"}}}}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Jobs"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/jobs/{id}/content:
+    get:
+      operationId: jobs.content
+      summary: Get what was submitted as a job of a queue
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/JobContent"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/jobs/{id}/cancel:
+    post:
+      operationId: jobs.cancel
+      summary: Cancel a job of a queue
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/jobs/{id}/retry:
+    post:
+      operationId: jobs.retry
+      summary: Give a failed job its attempts again
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/jobs/{id}/forget:
+    post:
+      operationId: jobs.forget
+      summary: Drop a failed job and free its key
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/id"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/job-stats:
+    get:
+      operationId: jobs.stats
+      summary: Count the jobs of a queue
+      parameters:
+        - $ref: "#/components/parameters/room"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/QueueStats"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/schedules:
+    get:
+      operationId: schedules.list
+      summary: List the schedules of a queue
+      parameters:
+        - $ref: "#/components/parameters/room"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedules"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/schedules/{name}:
+    post:
+      operationId: schedules.set
+      summary: Store a schedule, in place of one with this name
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+        - $ref: "#/components/parameters/cron"
+        - $ref: "#/components/parameters/zone"
+        - $ref: "#/components/parameters/job_service"
+        - $ref: "#/components/parameters/lease_ms"
+        - $ref: "#/components/parameters/attempts"
+        - $ref: "#/components/parameters/priority"
+        - $ref: "#/components/parameters/group"
+        - $ref: "#/components/parameters/time_limit_ms"
+        - $ref: "#/components/parameters/backoff_ms"
+        - $ref: "#/components/parameters/header"
+      requestBody: {$ref: "#/components/requestBodies/Content"}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Schedule"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: schedules.remove
+      summary: Remove a schedule
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/progress:
+    post:
+      operationId: progress
+      summary: Report how far an incoming job is, in at most 256 bytes
+      parameters:
+        - $ref: "#/components/parameters/stream"
+      requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/Progress"}}}}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/steps/{name}:
+    get:
+      operationId: steps.find
+      summary: Get the stored value of a step of an incoming job
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/FoundStep"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    post:
+      operationId: steps.store
+      summary: Store the value of a step unless it has one, and get the value that counts
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/name"
+      requestBody: {$ref: "#/components/requestBodies/Content"}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Content"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/sleeps/{name}:
+    post:
+      operationId: sleep
+      summary: Let an incoming job sleep; if `asleep` is true, finish its stream, and the job comes again later
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/name"
+        - $ref: "#/components/parameters/duration_ms"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Sleep"}}}
         default: {$ref: "#/components/responses/Problem"}
   /streams/{stream}/ack:
     post:
@@ -420,6 +597,8 @@ paths:
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/error"
+        - $ref: "#/components/parameters/permanent"
+        - $ref: "#/components/parameters/retry_after_ms"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "200":
@@ -452,7 +631,7 @@ components:
         Decide by `code`. 400: a wrong request. 401: the token. 403: a foreign Host or Origin, or not allowed. 404, 409,
         413: as usual. 502: the worker or the bus has failed. 503: try again (`no-worker`, `busy`, `unreachable`).
         504: a deadline, or an unknown outcome. A node's refusal keeps its status. `ran` says whether a handler has run.
-        `x-codes` lists the codes for each status, except those of nodes and handlers.
+        `x-codes` lists the codes for each status, except those of nodes, queues and handlers.
       x-codes:
         "400": [invalid-params, invalid-request]
         "401": [unauthorized]
@@ -485,7 +664,7 @@ components:
     limit: {name: limit, in: query, schema: {type: integer, format: int64}}
     before: {name: before, in: query, schema: {type: string}, description: "A cursor."}
     timeout_ms: {name: timeout_ms, in: query, schema: {type: integer, format: int64}, description: "0 is none."}
-    header: {name: header, in: query, schema: {type: array, items: {type: string}}, description: "A header of the call, as NAME:VALUE."}
+    header: {name: header, in: query, schema: {type: array, items: {type: string}}, description: "A header of the call or job, as NAME:VALUE."}
     workers: {name: workers, in: query, schema: {type: array, items: {type: string}}, description: "Only these endpoints may answer."}
     idempotent: {name: idempotent, in: query, schema: {type: boolean}, description: "Another worker may repeat it."}
     two_way: {name: two_way, in: query, schema: {type: boolean}, description: "Further parts follow by `send`, until `finish`. The answer is a stream of events."}
@@ -495,6 +674,22 @@ components:
     key: {name: key, in: query, schema: {type: string}, description: "A second job with this key is the first."}
     lease_ms: {name: lease_ms, in: query, schema: {type: integer, format: int64}}
     attempts: {name: attempts, in: query, schema: {type: integer, format: int64}}
+    name: {name: name, in: path, required: true, schema: {type: string}}
+    delay_ms: {name: delay_ms, in: query, schema: {type: integer, format: int64}, description: "How long the job waits. Needs a queue."}
+    at: {name: at, in: query, schema: {type: string, format: date-time}, description: "The time until which the job waits, in place of `delay_ms`. Needs a queue."}
+    priority: {name: priority, in: query, schema: {type: integer, format: int64}, description: "Higher ones start first; 0 by default. Needs a queue."}
+    group: {name: group, in: query, schema: {type: string}, description: "The jobs of a group run one at a time, in their order. Needs a queue."}
+    time_limit_ms: {name: time_limit_ms, in: query, schema: {type: integer, format: int64}, description: "How long each run of the handler may take. Needs a queue."}
+    backoff_ms: {name: backoff_ms, in: query, schema: {type: integer, format: int64}, description: "The delay after the first failed attempt; 1 s by default. Needs a queue."}
+    phases: {name: phases, in: query, schema: {type: array, items: {type: string, enum: [waiting, delayed, running, done, failed, cancelled]}}, description: "Needs a queue, which by default lists its open and its failed jobs."}
+    cron: {name: cron, in: query, required: true, schema: {type: string}, description: "Five fields as in a crontab, or six with the seconds first."}
+    zone: {name: zone, in: query, schema: {type: string}, description: "A time zone such as Europe/Berlin; UTC by default."}
+    rate_starts: {name: rate_starts, in: query, schema: {type: integer, format: int64}, description: "The jobs that all workers together may start within `rate_period_ms`. Needs a queue."}
+    rate_period_ms: {name: rate_period_ms, in: query, schema: {type: integer, format: int64}, description: "The period of `rate_starts`."}
+    confirms_end: {name: confirms_end, in: query, schema: {type: boolean}, description: "Promises to finish or delete the stream of a cancelled job when its handler has ended. A queue waits for that."}
+    duration_ms: {name: duration_ms, in: query, required: true, schema: {type: integer, format: int64}, description: "How long the job sleeps."}
+    permanent: {name: permanent, in: query, schema: {type: boolean}, description: "Fails the job for good."}
+    retry_after_ms: {name: retry_after_ms, in: query, schema: {type: integer, format: int64}, description: "Fails this attempt. The next one begins after this time instead of the backoff."}
     seq: {name: seq, in: query, required: true, schema: {type: integer, format: int64}, description: "That of the last message that has been handled."}
     error: {name: error, in: query, schema: {type: string}, description: "Fails an incoming call or job with this code; the body is the message."}
   schemas:
@@ -508,6 +703,7 @@ components:
         version: {type: string}
         endpoint: {type: string}
         limits: {$ref: "#/components/schemas/Limits"}
+        queues: {type: boolean}
     Limits:
       type: object
       required: [line_bytes, requests, request_bytes, streams, window_items, window_bytes]
@@ -532,6 +728,7 @@ components:
         role: {type: string, enum: [owner, member]}
         encrypted: {type: boolean}
         history: {$ref: "#/components/schemas/History"}
+        queue: {type: boolean}
     Rooms:
       type: object
       required: [rooms]
@@ -544,6 +741,7 @@ components:
         encrypted: {type: boolean}
         history: {oneOf: [{type: boolean}, {$ref: "#/components/schemas/History"}]}
         name: {type: string}
+        queue: {type: boolean}
     Member:
       type: object
       required: [endpoint, role]
@@ -719,6 +917,17 @@ components:
         worker: {type: string}
         worker_name: {type: string}
         error: {type: string}
+        duplicate: {type: boolean}
+        phase: {type: string, enum: [waiting, delayed, running, done, failed, cancelled]}
+        priority: {type: integer, format: int64}
+        group: {type: string}
+        schedule: {type: string}
+        due_at: {type: string, format: date-time}
+        ended_at: {type: string, format: date-time}
+        cancelling: {type: boolean}
+        progress: {type: string}
+        steps: {type: array, items: {type: string}}
+        errors: {type: array, items: {$ref: "#/components/schemas/FailedAttempt"}}
     Jobs:
       type: object
       required: [jobs]
@@ -747,6 +956,110 @@ components:
         text: {type: string}
         data: {type: string}
         seq: {type: integer, format: int64}
+        headers: {type: object, additionalProperties: {type: string}}
+    JobRequest:
+      type: object
+      required: [service]
+      properties:
+        service: {type: string}
+        type: {type: string}
+        text: {type: string}
+        data: {type: string}
+        key: {type: string}
+        lease_ms: {type: integer, format: int64}
+        attempts: {type: integer, format: int64}
+        delay_ms: {type: integer, format: int64}
+        at: {type: string, format: date-time}
+        priority: {type: integer, format: int64}
+        group: {type: string}
+        time_limit_ms: {type: integer, format: int64}
+        backoff_ms: {type: integer, format: int64}
+        headers: {type: object, additionalProperties: {type: string}}
+    FailedAttempt:
+      type: object
+      required: [attempt, failed_at, code, message]
+      properties:
+        attempt: {type: integer, format: int64}
+        failed_at: {type: string, format: date-time}
+        code: {type: string}
+        message: {type: string}
+    Schedule:
+      type: object
+      required: [name, cron, zone, service, next_at, submitter]
+      properties:
+        name: {type: string}
+        cron: {type: string}
+        zone: {type: string}
+        service: {type: string}
+        next_at: {type: string, format: date-time}
+        submitter: {type: string}
+        submitter_name: {type: string}
+    ServiceStats:
+      type: object
+      required: [service, waiting, delayed, running, failed, done_total, failed_total, cancelled_total]
+      properties:
+        service: {type: string}
+        waiting: {type: integer, format: int64}
+        delayed: {type: integer, format: int64}
+        running: {type: integer, format: int64}
+        failed: {type: integer, format: int64}
+        done_total: {type: integer, format: int64}
+        failed_total: {type: integer, format: int64}
+        cancelled_total: {type: integer, format: int64}
+        oldest_waiting_at: {type: string, format: date-time}
+    Content:
+      type: object
+      required: [type]
+      properties:
+        type: {type: string}
+        text: {type: string}
+        data: {type: string}
+    NewJobs:
+      type: object
+      required: [jobs]
+      properties:
+        jobs: {type: array, items: {$ref: "#/components/schemas/JobRequest"}}
+    Progress:
+      type: object
+      required: [text]
+      properties:
+        text: {type: string}
+    JobContent:
+      type: object
+      required: [type, headers, lease_ms]
+      properties:
+        type: {type: string}
+        text: {type: string}
+        data: {type: string}
+        headers: {type: object, additionalProperties: {type: string}}
+        lease_ms: {type: integer, format: int64}
+        time_limit_ms: {type: integer, format: int64}
+        backoff_ms: {type: integer, format: int64}
+    Change:
+      type: object
+      required: [changed]
+      properties:
+        changed: {type: boolean}
+    QueueStats:
+      type: object
+      required: [services, fullness]
+      properties:
+        services: {type: array, items: {$ref: "#/components/schemas/ServiceStats"}}
+        fullness: {type: number}
+    Schedules:
+      type: object
+      required: [schedules]
+      properties:
+        schedules: {type: array, items: {$ref: "#/components/schemas/Schedule"}}
+    FoundStep:
+      type: object
+      properties:
+        value: {$ref: "#/components/schemas/Content"}
+    Sleep:
+      type: object
+      required: [asleep]
+      properties:
+        asleep: {type: boolean}
     ClientEvent:
       type: object
       required: [kind, seq]
@@ -763,3 +1076,4 @@ components:
         code: {type: string}
         detail: {type: string}
         ran: {type: string, enum: ["no", "yes", unknown]}
+        accepted: {type: array, items: {$ref: "#/components/schemas/Job"}}

@@ -102,7 +102,7 @@ final class ServiceTools {
                 .find(arguments.text("job_id"))
                 .orElseThrow(() -> new ToolException(
                         "job-not-found",
-                        "The history of this room has no such job. Check room and job_id; or it has expired."));
+                        "This room has no such job. Check room and job_id; or it has expired."));
         return outcome(job, clock);
     }
 
@@ -115,7 +115,7 @@ final class ServiceTools {
             JobInfo info = job.info();
             if (e instanceof CallException call && call.code().equals(CallException.DEADLINE)) {
                 JsonMap open = describe(info)
-                        .with("state", info.attempts() == 0 ? "waiting" : "running") // also if it has just ended
+                        .with("state", info.state() == JobInfo.State.WAITING ? "waiting" : "running") // also if it has just ended
                         .with("next", "Get the result by `read` with this room, this id as job_id, and wait_seconds.");
                 return ToolResult.of(Json.object().with("job", open));
             }

@@ -78,8 +78,16 @@ final class DescribedProgram {
                         operation,
                         description.fieldsOf(type),
                         inner -> toParams.apply(Json.object().with(field.name(), inner)));
+if (type.startsWith("[")) {
+assertRead(operation, description.fieldsOf(type.substring(1, type.length() - 1)), inner -> toParams.apply(withFirstElement(toParams.apply(Json.object()), field.name(), inner)));
+}
             }
         }
+    }
+
+    /** Returns an array param with only its first element, in which some fields are replaced. */
+    private static JsonMap withFirstElement(JsonMap params, String name, JsonMap replaced) {
+        return Json.object().with(name, Json.array(List.of(((JsonMap) params.array(name).get(0)).withAll(replaced))));
     }
 
     JsonMap ask(String operation, String params) throws Exception {
@@ -176,6 +184,7 @@ final class DescribedProgram {
             case "string" -> value instanceof Json.Text;
             case "integer" ->
                 value instanceof Json.Decimal number && number.asLong().isPresent();
+            case "number" -> value instanceof Json.Decimal;
             case "boolean" -> value instanceof Json.Bool;
             case "map" -> value instanceof JsonMap;
             default ->

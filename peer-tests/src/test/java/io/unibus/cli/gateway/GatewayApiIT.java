@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class GatewayApiIT {
     private static final String ROOM = "'room':'team'";
+private static final String QUEUE = "'room':'queue'";
 
     private final CompletableFuture<ClientListener> listener = new CompletableFuture<>();
 
@@ -89,6 +90,8 @@ final class GatewayApiIT {
         makeCalls(alice, team);
         serveCalls(alice, team);
         useJobs(alice);
+useQueue(alice);
+useSchedules(alice);
         useInvitationStrings(alice);
         manageRooms(alice, bob.endpoint());
         Json events = alice.open("events", "");
@@ -157,6 +160,36 @@ final class GatewayApiIT {
         alice.ask("jobs.list", ROOM);
     }
 
+    private static void useQueue(DescribedProgram alice) throws Exception {
+        alice.ask("rooms.create", "'subject':'queue','name':'Alice','queue':true");
+        String service = QUEUE + ",'service':'sum'";
+        String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + ",'key':'k','group':'g','time_limit_ms':60000,'backoff_ms':5"));
+        alice.ask("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','key':'k'}]");
+        alice.error(alice.begin("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','delay_ms':600000},{}]"));
+        alice.ask("jobs.content", job);
+        alice.ask("jobs.stats", QUEUE);
+        Json work = alice.open("work", service);
+        String stream = "'stream':" + alice.item(work).get("stream").orElseThrow();
+        alice.ask("progress", stream + ",'text':'half'");
+        alice.ask("steps.store", stream + ",'name':'a','text':'one'");
+        alice.ask("steps.store", stream + ",'name':'b','data':'AA'");
+        alice.ask("steps.find", stream + ",'name':'a'");
+        alice.ask("sleep", stream + ",'name':'nap','duration_ms':0");
+        alice.ask("jobs.retry", job);
+        alice.ask("finish", stream + ",'error':{'permanent':true}");
+        alice.error(alice.begin("jobs.wait", job));
+        alice.ask("jobs.list", QUEUE + ",'phases':['failed']");
+        alice.ask("jobs.cancel", job);
+        alice.ask("jobs.forget", job);
+    }
+
+    private static void useSchedules(DescribedProgram alice) throws Exception {
+        alice.ask("schedules.set", QUEUE + ",'name':'often','cron':'* * * * * *','service':'tick'");
+        alice.ask("jobs.get", QUEUE + "," + idOf(alice.item(alice.open("work", QUEUE + ",'service':'tick'"))));
+        alice.ask("schedules.list", QUEUE);
+        alice.ask("schedules.remove", QUEUE + ",'name':'often'");
+    }
+
     private static void useInvitationStrings(DescribedProgram alice) throws Exception {
         alice.ask("strings.create", "'name':'carol'");
         alice.ask("strings.revoke", idOf(alice.ask("strings.create", ROOM + ",'name':'dave'")));
@@ -184,6 +217,7 @@ final class GatewayApiIT {
         gateway.onMemberRevoked(room, member);
         gateway.onMemberRemoved(room, peer, peer);
         gateway.onRekeyDue(room);
+gateway.onFalseCheckpoint(room, Optional.of(peer));
         gateway.onLoss(new MessageLoss(room, MessageLoss.Cause.ROLLED_BACK, 1));
         gateway.onMissing(room, peer, 1);
         gateway.onRefused(new RefusedFrame(room, FrameRefusal.REPLAYED, Optional.of(peer), "test"));

@@ -1,5 +1,7 @@
 package io.unibus.gateway.http;
 
+import io.unibus.client.job.JobPhase;
+import io.unibus.node.http.exchange.Route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.api.GatewayDescription;
@@ -71,7 +73,8 @@ final class GatewayApiTest {
                 "role", MemberRole.values(),
                 "presence-kind", PresenceEvent.Kind.values(),
                 "job-state", JobInfo.State.values(),
-                "invitation-state", InvitationInfo.State.values(),
+                "job-phase", JobPhase.values(),
+"invitation-state", InvitationInfo.State.values(),
                 "loss-cause", MessageLoss.Cause.values(),
                 "ran", CallException.Ran.values());
 

@@ -1,0 +1,94 @@
+package io.unibus.gateway.operation;
+
+import io.unibus.gateway.view.JsonViews;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Locale;
+import java.util.Arrays;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobPhase;
+import java.util.stream.Collectors;
+import io.unibus.gateway.view.Content;
+import java.util.Set;
+import io.unibus.gateway.json.Json;
+import java.time.ZoneId;
+import java.util.List;
+import java.time.Instant;
+import io.unibus.gateway.view.GatewayException;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+
+/** Reads the fields of jobs, of schedules and of workers. */
+final class JobParams {
+    private JobParams() {}
+
+    static JobRequest request(JsonMap params) {
+        JobRequest job = JobRequest.to(params.requiredText("service"));
+        Optional<Content> body = Content.read(params);
+        job = body.isPresent() ? job.bytes(body.get().type(), body.get().bytes()) : job;
+        job = params.text("key").map(job::key).orElse(job);
+        job = Params.duration(params, "lease_ms").map(job::lease).orElse(job);
+        job = Params.count(params, "attempts", Integer.MAX_VALUE).map(job::attempts).orElse(job);
+        job = Params.within(params, "priority", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue).map(job::priority).orElse(job);
+        job = params.text("group").map(job::group).orElse(job);
+        job = Params.duration(params, "time_limit_ms").map(job::timeLimit).orElse(job);
+        job = Params.duration(params, "backoff_ms").map(job::backoff).orElse(job);
+        JsonMap headers = params.object("headers").orElse(Json.object());
+        for (String name : headers.fields().keySet()) {
+            job = job.header(name, headers.requiredText(name));
+        }
+        return delayed(job, params);
+    }
+
+    private static JobRequest delayed(JobRequest job, JsonMap params) {
+        Optional<Duration> delay = Params.duration(params, "delay_ms");
+        Optional<Instant> at = params.text("at").map(JobParams::time);
+        if (delay.isPresent() && at.isPresent()) {
+            throw GatewayException.invalidParams("give delay_ms or at, not both");
+        }
+        return delay.map(job::delay).or(() -> at.map(job::at)).orElse(job);
+    }
+
+    private static Instant time(String text) {
+        try {
+            return OffsetDateTime.parse(text).toInstant();
+        } catch (DateTimeException e) {
+            throw GatewayException.invalidParams("the field at must be a time with its offset, such as 2030-01-31T09:00:00Z; in a URL, write + as %2B");
+        }
+    }
+
+    static ZoneId zone(JsonMap params) {
+        try {
+            return ZoneId.of(params.text("zone").orElse("UTC"));
+        } catch (DateTimeException e) {
+            throw GatewayException.invalidParams("the field zone names no known time zone: give one such as Europe/Berlin or UTC");
+        }
+    }
+
+    /** Returns the phases of a filter. An empty one is not absent, and matches no job. */
+    static Optional<Set<JobPhase>> phases(JsonMap params) {
+        return params.get("phases")
+                .filter(value -> !value.equals(Json.NULL))
+                .map(given -> params.texts("phases").stream().map(JobParams::phase).collect(Collectors.toSet()));
+    }
+
+    private static JobPhase phase(String word) {
+        List<String> words = Arrays.stream(JobPhase.values()).map(JsonViews::word).toList();
+        if (!words.contains(word)) {
+            throw GatewayException.invalidParams("the field phases takes only " + String.join(", ", words));
+        }
+        return JobPhase.valueOf(word.toUpperCase(Locale.ROOT));
+    }
+
+    static ServiceOffer offer(JsonMap params) {
+        Optional<Integer> starts = Params.count(params, "rate_starts", Integer.MAX_VALUE);
+        Optional<Duration> period = Params.duration(params, "rate_period_ms");
+        if (starts.isPresent() != period.isPresent()) {
+            throw GatewayException.invalidParams("a rate limit needs both rate_starts and rate_period_ms");
+        }
+        ServiceOffer offer = Params.offer(params);
+        return starts.isPresent() ? offer.rateLimit(starts.get(), period.orElseThrow()) : offer;
+    }
+}

@@ -1,0 +1,126 @@
+package io.unibus.gateway.operation;
+
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import io.unibus.gateway.view.Item;
+import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import io.unibus.client.CallException;
+import io.unibus.gateway.view.JobViews;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.session.HandlerError;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.session.PartSink;
+import java.util.function.Function;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.gateway.view.GatewayException;
+import java.util.concurrent.ExecutionException;
+/** One attempt at a job, between the client's handler, which waits here, and the program's. Thread-safe. */
+final class JobStream implements PartSink {
+    private final IncomingJob job;
+    private final OpenRequest service;
+    private final OpenRequest stream;
+
+    /** The last action of the client's handler, known once the program's handler has ended. */
+    private final CompletableFuture<Runnable> outcome = new CompletableFuture<>();
+
+    @GuardedBy("this")
+    private boolean hasToldCancellation;
+
+    /** @param service the request of {@code work} */
+    JobStream(OpenRequest service, IncomingJob job) {
+        this.job = job;
+        this.service = service;
+        this.stream = service.session().incoming(this);
+    }
+
+    /**
+     * Passes the job to the program, and returns or throws as its handler does.
+     *
+     * @param withdraw closes the service
+     * @param patience the time for which a cancelled attempt waits for the end of the program's handler
+     */
+    void run(Runnable withdraw, Duration patience) {
+        stream.onCutShort(() -> outcome.complete(unfinished(withdraw)));
+        try {
+            Item item = JobViews.incoming(job);
+            if (IncomingStream.announce(service, stream, item.value(), item.bytes())) {
+                outcome.get().run();
+            } else {
+                withdraw.run();
+                job.handBack();
+            }
+        } catch (InterruptedException e) {
+            awaitStop(patience);
+            job.giveUp();
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Decides what becomes of a job without an answer. A service that ends is closed first, or it would take the job again. */
+    private Runnable unfinished(Runnable withdraw) {
+        boolean isOrderly = service.isCancelled() || service.gateway().jobs().isStopping();
+        if (!isOrderly && stream.isCancelled()) {
+            return job::giveUp;
+        }
+        return () -> {
+            withdraw.run();
+            if (isOrderly) {
+                job.handBack();
+            } else {
+                job.giveUp();
+            }
+        };
+    }
+
+    /** Waits for the program's handler, since the next job of a group must not run beside it. */
+    private void awaitStop(Duration patience) {
+        tellCancellation();
+        Runnable unused = outcome.completeOnTimeout(() -> {}, patience.toMillis(), TimeUnit.MILLISECONDS).join();
+        stream.cancel();
+    }
+
+    private void tellCancellation() {
+        CallException reason = job.cancellation()
+                .orElseGet(() -> new CallException(CallException.CANCELLED, "this worker has lost the job"));
+        synchronized (this) {
+            if (!hasToldCancellation && !stream.isEnded()) {
+                stream.session().outlet().cancelled(stream.id(), GatewayException.of(reason));
+            }
+            hasToldCancellation = true;
+        }
+    }
+
+    /** Runs a request of the program's handler. If the attempt is cancelled, the program learns that before the request fails. */
+    JsonMap use(Function<IncomingJob, JsonMap> action) {
+        try {
+            return action.apply(job);
+        } catch (CallException e) {
+            if (job.isCancelled()) {
+                tellCancellation();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void send(Content part) {
+        throw GatewayException.invalidParams("a job has one result: give it to finish");
+    }
+
+    @Override
+    public void finish(Optional<Content> result, Optional<HandlerError> error) {
+        outcome.complete(() -> {
+            if (error.isPresent()) {
+                throw error.get().forJob();
+            }
+            result.ifPresent(content -> job.reply(content.type(), content.bytes()));
+        });
+        stream.succeed(Json.object());
+    }
+}

@@ -1,0 +1,77 @@
+package io.unibus.gateway.operation;
+
+import io.unibus.gateway.session.RunningJobs;
+import io.unibus.gateway.view.JsonViews;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import io.unibus.client.job.JobSleepException;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.client.call.ServiceOffer;
+import java.util.function.BiFunction;
+import io.unibus.client.job.JobQueue;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.json.Json;
+import io.unibus.client.call.ServiceHandle;
+import java.util.function.BiConsumer;
+import io.unibus.client.job.IncomingJob;
+import io.unibus.gateway.view.GatewayException;
+/** The methods of a worker: it takes jobs, and stores their progress, steps and sleeps. */
+final class WorkOperations {
+    /** The time that a cancelled handler gets to stop, if its program does not promise to report that. */
+    private static final Duration UNCONFIRMED_STOP = Duration.ofSeconds(5);
+
+    private WorkOperations() {}
+
+    static void work(OpenRequest request, JsonMap params) {
+        ServiceOffer offer = JobParams.offer(params);
+        Duration stop = params.bool("confirms_end").orElse(false) ? Params.LONGEST : UNCONFIRMED_STOP;
+        JobQueue jobs = request.roomUntilItEnds(params).jobs();
+        Duration patience = jobs.isQueue() ? stop : Duration.ZERO;
+        RunningJobs running = request.gateway().jobs();
+        CompletableFuture<ServiceHandle> offered = new CompletableFuture<>(); // a handler may begin before work returns
+        Runnable withdraw = () -> offered.join().close();
+        IncomingStream.offer(request, () -> {
+            ServiceHandle service = jobs.work(offer, job -> running.run(() -> new JobStream(request, job).run(withdraw, patience)));
+            offered.complete(service);
+            running.add(service);
+            request.onEnd(() -> running.remove(service));
+            return service;
+        });
+    }
+
+    /** Returns the code of a method whose param {@code stream} names an incoming job. */
+    static BiConsumer<OpenRequest, JsonMap> onJob(BiFunction<IncomingJob, JsonMap, JsonMap> code) {
+        return (request, params) -> {
+            if (!(request.session().findIncoming(params).orElse(null) instanceof JobStream stream)) {
+                throw new GatewayException("unknown-stream", "this stream is no job, or its attempt has ended");
+            }
+            request.succeed(stream.use(job -> code.apply(job, params)));
+        };
+    }
+
+    static JsonMap progress(IncomingJob job, JsonMap params) {
+        job.progress(params.requiredText("text"));
+        return Json.object();
+    }
+
+    static JsonMap findStep(IncomingJob job, JsonMap params) {
+        return job.findStep(params.requiredText("name"))
+                .map(value -> Json.object().with("value", JsonViews.part(value).value()))
+                .orElse(Json.object());
+    }
+
+    static JsonMap storeStep(IncomingJob job, JsonMap params) {
+        Content value = Content.required(params);
+        return JsonViews.part(job.storeStep(params.requiredText("name"), value.type(), value.bytes())).value();
+    }
+
+    static JsonMap sleep(IncomingJob job, JsonMap params) {
+        try {
+            job.sleep(params.requiredText("name"), Duration.ofMillis(params.requiredInteger("duration_ms")));
+            return Json.object().with("asleep", false);
+        } catch (JobSleepException e) {
+            return Json.object().with("asleep", true);
+        }
+    }
+}

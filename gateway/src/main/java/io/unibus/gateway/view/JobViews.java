@@ -1,0 +1,111 @@
+package io.unibus.gateway.view;
+
+import io.unibus.protocol.Endpoint;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.json.Json;
+import java.time.Instant;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.client.job.JobSchedule;
+import java.util.Optional;
+import io.unibus.client.job.JobDetails;
+import io.unibus.protocol.chain.MemberName;
+import io.unibus.client.job.QueueStats;
+import io.unibus.client.job.IncomingJob;
+import java.time.Duration;
+/** Jobs, schedules and the counts of a queue, as the protocol shows them. */
+public final class JobViews {
+    private JobViews() {}
+
+    public static JsonMap job(JobInfo job) {
+        return Json.object()
+                .with("id", job.id())
+                .with("service", job.service())
+                .withOptional("key", job.key())
+                .with("state", JsonViews.word(job.state()))
+                .withOptional("error", job.error())
+                .with("attempts", job.attempts())
+                .with("max_attempts", job.maxAttempts())
+                .with("submitted_at", job.submitted().toString())
+                .with("submitter", job.submitter().nkey())
+                .withOptional("submitter_name", job.submitterName().map(MemberName::value))
+                .withOptional("worker", job.worker().map(Endpoint::nkey))
+                .withOptional("worker_name", job.workerName().map(MemberName::value));
+    }
+
+
+    public static JsonMap job(JobDetails job) {
+        return job(job.info()).withAll(Json.object()
+                .with("phase", JsonViews.word(job.phase()))
+                .with("priority", job.priority())
+                .withOptional("group", job.group())
+                .withOptional("schedule", job.schedule())
+                .withOptional("due_at", job.due().map(Instant::toString))
+                .withOptional("ended_at", job.ended().map(Instant::toString))
+                .with("cancelling", job.isCancelling())
+                .withOptional("progress", job.progress())
+                .with("steps", JsonViews.list(job.steps(), Json::of))
+                .with("errors", JsonViews.list(job.errors(), JobViews::error)));
+    }
+
+    private static JsonMap error(JobDetails.AttemptError error) {
+        return Json.object()
+                .with("attempt", error.attempt())
+                .with("failed_at", error.time().toString())
+                .with("code", error.code())
+                .with("message", error.text());
+    }
+
+    public static JsonMap content(JobRequest job) {
+        JsonMap fields = JsonViews.part(job.body()).value()
+                .with("headers", JsonViews.headers(job.headers()))
+                .with("lease_ms", job.lease().toMillis());
+        return withMillis(withMillis(fields, "time_limit_ms", job.timeLimit()), "backoff_ms", job.backoff());
+    }
+
+    private static JsonMap withMillis(JsonMap fields, String name, Optional<Duration> duration) {
+        return duration.map(given -> fields.with(name, given.toMillis())).orElse(fields);
+    }
+
+    public static Item incoming(IncomingJob job) {
+        Content content = new Content(job.type(), job.bytes());
+        JsonMap fields = Json.object()
+                .with("id", job.id())
+                .with("service", job.service())
+                .with("attempt", job.attempt())
+                .with("submitter", job.submitter().nkey())
+                .withOptional("submitter_name", job.submitterName().map(MemberName::value))
+                .with("headers", JsonViews.headers(job.headers()));
+        return new Item(fields.withAll(content.toJson()), content.bytes().length);
+    }
+
+    public static JsonMap schedule(JobSchedule schedule) {
+        return Json.object()
+                .with("name", schedule.name())
+                .with("cron", schedule.cron())
+                .with("zone", schedule.zone())
+                .with("service", schedule.service())
+                .with("next_at", schedule.next().toString())
+                .with("submitter", schedule.submitter().nkey())
+                .withOptional("submitter_name", schedule.submitterName().map(MemberName::value));
+    }
+
+    public static JsonMap stats(QueueStats stats) {
+        return Json.object()
+                .with("services", JsonViews.list(stats.services(), JobViews::counts))
+                .with("fullness", new Json.Decimal(Double.toString(stats.fullness())));
+    }
+
+    private static JsonMap counts(QueueStats.ServiceStats service) {
+        return Json.object()
+                .with("service", service.service())
+                .with("waiting", service.waiting())
+                .with("delayed", service.delayed())
+                .with("running", service.running())
+                .with("failed", service.failed())
+                .with("done_total", service.doneTotal())
+                .with("failed_total", service.failedTotal())
+                .with("cancelled_total", service.cancelledTotal())
+                .withOptional("oldest_waiting_at", service.oldestWaiting().map(Instant::toString));
+    }
+}
