@@ -94,9 +94,11 @@ class BusTest(Test):
         cls.alice, cls.bob = people()
 
     @classmethod
-    async def shared_room(cls, subject: str | None = None, *, history: bool = False) -> tuple[unibus.Room, unibus.Room]:
+    async def shared_room(
+        cls, subject: str | None = None, *, history: bool = False, queue: bool = False
+    ) -> tuple[unibus.Room, unibus.Room]:
         """Returns a new room as Alice has it, and as Bob has it."""
-        room = await cls.alice.create_room(subject, history=history, name="alice")
+        room = await cls.alice.create_room(subject, history=history, queue=queue, name="alice")
         await room.invite(cls.bob.endpoint, name="bob")
         return room, await cls.bob.room(room.id)
 

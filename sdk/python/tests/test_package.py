@@ -21,6 +21,14 @@ class ExamplesTest(BusTest):
             async with program(ROOT / "examples/ask.py") as caller:
                 self.assertEqual(await asyncio.gather(next_line(caller), caller.wait()), ["You asked: What broke the build?", 0])
 
+    @asynchronous
+    async def test_work_does_the_job_of_submit_and_ends_at_sigterm(self) -> None:
+        await self.shared_room("team.jobs", queue=True)
+        async with program(ROOT / "examples/work.py") as worker, program(ROOT / "examples/submit.py") as submitter:
+            self.assertEqual(await next_line(submitter), "(Polish (Draft week 12))")
+            worker.terminate()
+            self.assertEqual(await worker.wait(), 0)
+
 
 class PackageTest(Test):
     def test_readme_shows_only_code_of_the_examples(self) -> None:

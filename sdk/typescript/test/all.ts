@@ -2,6 +2,7 @@
 import './messages.js';
 import './calls.js';
 import './rooms.js';
+import './queues.js';
 import './lifetime.js';
 import './examples.js';
 import './testing.js';

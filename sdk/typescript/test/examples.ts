@@ -12,10 +12,12 @@ let room: ReturnType<typeof sharedRoom> | undefined;
 const teamChat = () => (room ??= sharedRoom('team.chat', { history: true }));
 
 test("the README's code is that of the examples", async () => {
-  const [first, second] = [...(await read('README.md')).matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
+  const [first, ...others] = [...(await read('README.md')).matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
 
   assert.equal(first, await read('examples/answer.ts'));
-  assert(second && (await read('examples/echo.ts')).includes(second));
+  const examples = await Promise.all(['echo', 'submit', 'work'].map((name) => read(`examples/${name}.ts`)));
+  assert(others.length > 0);
+  for (const block of others) assert(block && examples.join('').includes(block), block);
 });
 
 test('ask gets its answer, and Ctrl-C ends program and gateway without a word', async (t) => {
@@ -50,4 +52,14 @@ test('echo answers what came before it, and leaves no gateway when it is killed'
   assert(!(await isGone(gateway)));
   await stop(echo, 'SIGKILL');
   await until(() => isGone(gateway));
+});
+
+test('work does the job of submit, and ends at SIGTERM', async (t) => {
+  await testBus.queue('team.jobs', 'admin');
+  const worker = spawn(process.execPath, [built('work')], { env, stdio: 'inherit' });
+  t.after(() => stop(worker, 'SIGKILL'));
+
+  assert.equal((await promisify(execFile)(process.execPath, [built('submit')], { env })).stdout, '(Polish (Draft week 12))\n');
+  await stop(worker, 'SIGTERM');
+  assert.equal(worker.exitCode, 0);
 });

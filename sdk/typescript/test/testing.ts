@@ -21,6 +21,31 @@ test('a fake job gives its result, unless it is given up', async () => {
   );
 });
 
+test('a fake job keeps its steps through a sleep, and can be cancelled', async () => {
+  const fake = new FakeJob('', { headers: { Lang: 'de' }, steps: { a: 40 } });
+  const result = await fake.run(async ({ step, sleep, progress, headers }) => {
+    await progress(`${headers.lang}`);
+    const total = (await step('a', () => 0)) + (await step('b', async () => fake.reports.length));
+    await sleep('nap', 60_000);
+    return `${total}`;
+  });
+
+  assert.deepEqual([result.text, fake.steps, fake.sleeps, fake.reports], ['41', { a: 40, b: 1 }, { nap: 60_000 }, ['de', 'de']]);
+  await assert.rejects(
+    fake.run(() => fake.cancel('time-limit')),
+    { code: 'time-limit' },
+  );
+});
+
+test('a step refuses a value that would not come back the same', async () => {
+  for (const value of [new Date(), { nested: Uint8Array.of(1) }, new Map(), [Number.NaN], 1n]) {
+    await assert.rejects(
+      new FakeJob('').step('odd', () => value),
+      /The step 'odd' must return/,
+    );
+  }
+});
+
 test('a test bus says why there is no node', async () => {
   await using absent = new TestBus({ executable: `${directory}/absent` });
   await assert.rejects(absent.room('team', 'alice', 'bob'), { code: 'test-node', message: /Install unibus/ });

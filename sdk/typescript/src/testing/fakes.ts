@@ -81,7 +81,7 @@ class FakeStore implements StepStore {
 
   async beginSleep(name: string, durationMs: number): Promise<boolean> {
     if (this.sleeps.has(name)) return false;
- if (await this.find(name)) throw new UnibusError('invalid-params', 'A step of this job has the name of this sleep');
+    if (await this.find(name)) throw new UnibusError('invalid-params', 'A step of this job has the name of this sleep');
     await this.store(name, '');
     this.sleeps.set(name, durationMs);
     return true;

@@ -33,7 +33,7 @@ final class TestingBotsIT {
         writeExamples("python", project.resolve("bot.py"), project.resolve("test_bot.py"));
 
         assertThat(tools.run(project, "env", "PYTHONPATH=" + project.resolve(wheel.strip()), pytest.toString()))
-                .contains(" 2 passed in ");
+                .contains(" 3 passed in ");
     }
 
     @Test

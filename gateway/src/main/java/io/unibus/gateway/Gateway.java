@@ -149,13 +149,13 @@ public final class Gateway implements AutoCloseable {
     @Override
     public void close() {
         synchronized (closeLock) {
-if (context.isClosed().get()) {
-return;
-}
-long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
-context.jobs().stop(deadline);
-context.isClosed().set(true);
-sessions.forEach(GatewaySession::endWaiting);
+            if (context.isClosed().get()) {
+                return;
+            }
+            long deadline = System.nanoTime() + DRAIN_LIMIT.toNanos();
+            context.jobs().stop(deadline);
+            context.isClosed().set(true);
+            sessions.forEach(GatewaySession::endWaiting);
             sessions.forEach(session -> session.awaitTasks(deadline));
             ended.complete(true);
             if (!client.completeExceptionally(GatewayException.closed()) && !client.isCompletedExceptionally()) {

@@ -1,25 +1,25 @@
 package io.unibus.testing;
 
-import java.util.Map;
-import java.util.ArrayList;
-import java.time.Instant;
-import io.unibus.client.job.JobSleepException;
-import java.util.LinkedHashMap;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.time.Duration;
-import java.util.List;
-import io.unibus.protocol.MalformedException;
 import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSleepException;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -231,7 +231,8 @@ public final class FakeJob implements IncomingJob {
             throw new JobSleepException(Instant.now().plus(duration));
         }
         if (!sleeps.containsKey(name)) {
-            throw new MalformedException("step", "a step of this job has the name of this sleep: give each a name of its own");
+            throw new MalformedException(
+                    "step", "a step of this job has the name of this sleep: give each a name of its own");
         }
     }
 
@@ -272,15 +273,16 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public synchronized void giveUp() {
-        cancellation = cancellation.or(() -> Optional.of(new CallException(CallException.ABANDONED, "the handler has given the job up")));
+        cancellation = cancellation.or(
+                () -> Optional.of(new CallException(CallException.ABANDONED, "the handler has given the job up")));
     }
 
     @Override
     public void reply(MessageType type, byte[] bytes) {
-result = limited(type, bytes);
-}
+        result = limited(type, bytes);
+    }
 
-private static CallPart limited(MessageType type, byte[] bytes) {
+    private static CallPart limited(MessageType type, byte[] bytes) {
         if (bytes.length > JobRequest.MAX_BYTES) {
             throw new CallException(
                     CallException.TOO_LARGE,

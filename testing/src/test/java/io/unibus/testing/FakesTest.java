@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobRequest;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 final class FakesTest {
@@ -36,6 +37,38 @@ final class FakesTest {
         assertThat(fake.run(job -> job.reply(job.text() + job.id() + job.attempt()))
                         .text())
                 .isEqualTo("a72");
+    }
+
+    @Test
+    void jobKeepsItsStepsThroughASleep() throws Exception {
+        FakeJob fake = new FakeJob("").header("Lang", "de").storedStep("a", "4");
+
+        CallPart result = fake.run(job -> {
+            job.progress(job.headers().toString());
+            String both = job.step("a", () -> "0")
+                    + job.step("b", () -> "" + fake.reports().size());
+            job.sleep("nap", Duration.ofHours(1));
+            job.reply(both);
+        });
+
+        assertThat(result.text()).isEqualTo("41");
+        assertThat(fake.steps()).containsOnlyKeys("a", "b");
+        assertThat(fake.sleeps()).containsEntry("nap", Duration.ofHours(1));
+        assertThat(fake.reports()).containsExactly("{lang=de}", "{lang=de}");
+    }
+
+    @Test
+    void cancelInterruptsOnlyOneRunOfTheHandler() throws Exception {
+        FakeJob fake = new FakeJob("");
+
+        assertThatThrownBy(() -> fake.run(job -> {
+                    fake.cancel("time-limit");
+                    assertThat(Thread.currentThread().isInterrupted()).isTrue();
+                }))
+                .hasFieldOrPropertyWithValue("code", "time-limit");
+
+        assertThat(Thread.interrupted()).isFalse();
+        assertThat(fake.run(job -> job.reply("again")).text()).isEqualTo("again");
     }
 
     @Test

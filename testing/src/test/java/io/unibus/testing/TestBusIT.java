@@ -29,6 +29,21 @@ final class TestBusIT {
     final TestBus bus = new TestBus();
 
     @Test
+    void queueRunsJobsWithSteps() {
+        try (TestBus own = new TestBus()) {
+            List<BusRoom> queue = own.queue("team.jobs", "alice", "bot");
+            queue.get(1).jobs().work("echo", job -> job.reply(job.step("copy", job::text)));
+
+            assertThat(queue.get(0)
+                            .jobs()
+                            .submit("echo", "hi")
+                            .await(Duration.ofSeconds(30))
+                            .text())
+                    .isEqualTo("hi");
+        }
+    }
+
+    @Test
     void servicesAndJobsOutliveARestart() {
         List<BusRoom> room = bus.room("team", "alice", "bot");
         room.get(1).serve("echo", call -> call.reply(call.text()));

@@ -11,7 +11,8 @@ final class Problems {
     static JsonMap document(GatewayException error) {
         return new HttpProblem(status(error), error.code(), error.getMessage())
                 .toJson()
-                .withOptional("ran", error.ran()).withAll(error.details());
+                .withOptional("ran", error.ran())
+                .withAll(error.details());
     }
 
     static int status(GatewayException error) {

@@ -1,6 +1,5 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.gateway.session.HandlerError;
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
 import io.unibus.client.RoomSubscription;
@@ -12,6 +11,7 @@ import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.HandlerError;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.PartBudget;
 import io.unibus.gateway.session.PartSink;
@@ -19,7 +19,6 @@ import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
 import io.unibus.gateway.view.JsonViews;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;

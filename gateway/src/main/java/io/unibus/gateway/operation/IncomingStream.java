@@ -1,10 +1,10 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.gateway.session.HandlerError;
 import io.unibus.client.CallException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.HandlerError;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.PartSink;
 import io.unibus.gateway.view.Content;
@@ -64,7 +64,8 @@ final class IncomingStream {
     }
 
     /** Tells the program of an incoming call or job, and returns false if the offer has ended first. */
-    static boolean announce(OpenRequest service, OpenRequest stream, JsonMap fields, int bytes) throws InterruptedException {
+    static boolean announce(OpenRequest service, OpenRequest stream, JsonMap fields, int bytes)
+            throws InterruptedException {
         boolean isTold = false;
         try {
             isTold = !stream.isEnded()

@@ -1,20 +1,12 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.client.job.JobDetails;
-import java.util.ArrayList;
-import io.unibus.gateway.view.JobViews;
-import java.util.function.BiFunction;
-import java.util.function.Predicate;
-import io.unibus.client.job.BulkSubmitException;
-import java.util.Set;
-import io.unibus.client.job.JobPhase;
-import java.util.List;
-import io.unibus.client.ClientException;
-import io.unibus.client.job.JobInfo;
 import io.unibus.client.CallException;
-import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.job.IncomingJob;
+import io.unibus.client.ClientException;
+import io.unibus.client.job.BulkSubmitException;
+import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
@@ -23,17 +15,23 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
-import io.unibus.protocol.chain.MemberName;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /** The methods that submit, show and change jobs and schedules. */
 final class JobOperations {
-    private static final Set<JobPhase> KEPT = Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING, JobPhase.FAILED);
+    private static final Set<JobPhase> KEPT =
+            Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING, JobPhase.FAILED);
     private static final int MOST_SUBMITTED = 10_000;
 
     /** The size of a list that leaves room in a line for the rest of the response. */
@@ -50,7 +48,8 @@ final class JobOperations {
     /** Stores the jobs before the first that is malformed or refused, so that the length of {@code accepted} names that one. */
     static JsonMap submitAll(OpenRequest request, JsonMap params) {
         if (params.get("jobs").isEmpty() || params.array("jobs").size() > MOST_SUBMITTED) {
-            throw GatewayException.invalidParams("the field jobs must be an array of at most " + MOST_SUBMITTED + " jobs");
+            throw GatewayException.invalidParams(
+                    "the field jobs must be an array of at most " + MOST_SUBMITTED + " jobs");
         }
         JobQueue jobs = request.room(params).jobs();
         List<JobRequest> wellFormed = new ArrayList<>();
@@ -71,7 +70,8 @@ final class JobOperations {
         try {
             return JsonViews.list(jobs.submitAll(requests), job -> view(jobs, job));
         } catch (BulkSubmitException e) {
-            throw GatewayException.of(e.reason()).with("accepted", JsonViews.list(e.accepted(), job -> view(jobs, job)));
+            throw GatewayException.of(e.reason())
+                    .with("accepted", JsonViews.list(e.accepted(), job -> view(jobs, job)));
         }
     }
 
@@ -81,13 +81,17 @@ final class JobOperations {
 
     private static JsonMap view(JobQueue jobs, JobHandle job) {
         JobInfo info = job.info();
-        JsonMap fields = jobs.isQueue() && info.state() != JobInfo.State.EXPIRED ? JobViews.job(job.details()) : JobViews.job(info);
+        JsonMap fields = jobs.isQueue() && info.state() != JobInfo.State.EXPIRED
+                ? JobViews.job(job.details())
+                : JsonViews.job(info);
         return job.isDuplicate() ? fields.with("duplicate", true) : fields;
     }
 
     static JsonMap content(OpenRequest request, JsonMap params) {
-        return JobViews.content(find(request, params).request()
-                .orElseThrow(() -> new CallException(CallException.EXPIRED, "the job has ended, and the queue no longer has its content")));
+        return JobViews.content(find(request, params)
+                .request()
+                .orElseThrow(() -> new CallException(
+                        CallException.EXPIRED, "the job has ended, and the queue no longer has its content")));
     }
 
     /** Returns the code of a method that changes one job. */
@@ -106,9 +110,13 @@ final class JobOperations {
         Optional<Set<JobPhase>> phases = JobParams.phases(params);
         int limit = Params.count(params, "limit", Integer.MAX_VALUE).orElse(Integer.MAX_VALUE);
         JobQueue jobs = request.room(params).jobs();
-        return Json.object().with("jobs", jobs.isQueue() || phases.isPresent()
-                ? withinLine(jobs.list(phases.orElse(KEPT), limit))
-                : JsonViews.list(jobs.list().stream().limit(limit).toList(), JobViews::job));
+        return Json.object()
+                .with(
+                        "jobs",
+                        jobs.isQueue() || phases.isPresent()
+                                ? withinLine(jobs.list(phases.orElse(KEPT), limit))
+                                : JsonViews.list(
+                                        jobs.list().stream().limit(limit).toList(), JsonViews::job));
     }
 
     private static Json withinLine(List<JobDetails> jobs) {
@@ -118,7 +126,10 @@ final class JobOperations {
             JsonMap view = JobViews.job(job);
             bytes += view.toBytes().length;
             if (bytes > MOST_LIST_BYTES) {
-                throw new GatewayException("too-large", "only " + views.size() + " of these " + jobs.size() + " jobs fit into a response: give a limit");
+                throw new GatewayException(
+                        "too-large",
+                        "only " + views.size() + " of these " + jobs.size()
+                                + " jobs fit into a response: give a limit");
             }
             views.add(view);
         }
@@ -130,11 +141,18 @@ final class JobOperations {
     }
 
     static JsonMap schedule(OpenRequest request, JsonMap params) {
-        return JobViews.schedule(request.room(params).jobs().schedule(params.requiredText("name"), params.requiredText("cron"), JobParams.zone(params), JobParams.request(params)));
+        return JobViews.schedule(request.room(params)
+                .jobs()
+                .schedule(
+                        params.requiredText("name"),
+                        params.requiredText("cron"),
+                        JobParams.zone(params),
+                        JobParams.request(params)));
     }
 
     static JsonMap schedules(OpenRequest request, JsonMap params) {
-        return Json.object().with("schedules", JsonViews.list(request.room(params).jobs().schedules(), JobViews::schedule));
+        return Json.object()
+                .with("schedules", JsonViews.list(request.room(params).jobs().schedules(), JobViews::schedule));
     }
 
     static JsonMap unschedule(OpenRequest request, JsonMap params) {

@@ -1,24 +1,24 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.gateway.view.JsonViews;
-import java.time.Duration;
-import java.util.Optional;
-import java.util.Locale;
-import java.util.Arrays;
-import io.unibus.gateway.json.JsonMap;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobPhase;
-import java.util.stream.Collectors;
-import io.unibus.gateway.view.Content;
-import java.util.Set;
+import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
-import java.time.ZoneId;
-import java.util.List;
-import java.time.Instant;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.JsonViews;
 import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Reads the fields of jobs, of schedules and of workers. */
 final class JobParams {
@@ -30,8 +30,13 @@ final class JobParams {
         job = body.isPresent() ? job.bytes(body.get().type(), body.get().bytes()) : job;
         job = params.text("key").map(job::key).orElse(job);
         job = Params.duration(params, "lease_ms").map(job::lease).orElse(job);
-        job = Params.count(params, "attempts", Integer.MAX_VALUE).map(job::attempts).orElse(job);
-        job = Params.within(params, "priority", Integer.MIN_VALUE, Integer.MAX_VALUE).map(Long::intValue).map(job::priority).orElse(job);
+        job = Params.count(params, "attempts", Integer.MAX_VALUE)
+                .map(job::attempts)
+                .orElse(job);
+        job = Params.within(params, "priority", Integer.MIN_VALUE, Integer.MAX_VALUE)
+                .map(Long::intValue)
+                .map(job::priority)
+                .orElse(job);
         job = params.text("group").map(job::group).orElse(job);
         job = Params.duration(params, "time_limit_ms").map(job::timeLimit).orElse(job);
         job = Params.duration(params, "backoff_ms").map(job::backoff).orElse(job);
@@ -55,7 +60,8 @@ final class JobParams {
         try {
             return OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeException e) {
-            throw GatewayException.invalidParams("the field at must be a time with its offset, such as 2030-01-31T09:00:00Z; in a URL, write + as %2B");
+            throw GatewayException.invalidParams(
+                    "the field at must be a time with its offset, such as 2030-01-31T09:00:00Z; in a URL, write + as %2B");
         }
     }
 
@@ -63,7 +69,8 @@ final class JobParams {
         try {
             return ZoneId.of(params.text("zone").orElse("UTC"));
         } catch (DateTimeException e) {
-            throw GatewayException.invalidParams("the field zone names no known time zone: give one such as Europe/Berlin or UTC");
+            throw GatewayException.invalidParams(
+                    "the field zone names no known time zone: give one such as Europe/Berlin or UTC");
         }
     }
 
@@ -71,11 +78,13 @@ final class JobParams {
     static Optional<Set<JobPhase>> phases(JsonMap params) {
         return params.get("phases")
                 .filter(value -> !value.equals(Json.NULL))
-                .map(given -> params.texts("phases").stream().map(JobParams::phase).collect(Collectors.toSet()));
+                .map(given ->
+                        params.texts("phases").stream().map(JobParams::phase).collect(Collectors.toSet()));
     }
 
     private static JobPhase phase(String word) {
-        List<String> words = Arrays.stream(JobPhase.values()).map(JsonViews::word).toList();
+        List<String> words =
+                Arrays.stream(JobPhase.values()).map(JsonViews::word).toList();
         if (!words.contains(word)) {
             throw GatewayException.invalidParams("the field phases takes only " + String.join(", ", words));
         }

@@ -1,23 +1,24 @@
 package io.unibus.gateway.operation;
 
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.unibus.gateway.view.Item;
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
-import io.unibus.client.CallException;
-import io.unibus.gateway.view.JobViews;
-import io.unibus.gateway.json.JsonMap;
-import io.unibus.gateway.session.OpenRequest;
-import io.unibus.gateway.view.Content;
-import io.unibus.gateway.session.HandlerError;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.gateway.json.Json;
-import io.unibus.gateway.session.PartSink;
-import java.util.function.Function;
+import io.unibus.client.CallException;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.HandlerError;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.session.PartSink;
+import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.Item;
+import io.unibus.gateway.view.JobViews;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
 /** One attempt at a job, between the client's handler, which waits here, and the program's. Thread-safe. */
 final class JobStream implements PartSink {
     private final IncomingJob job;
@@ -81,7 +82,8 @@ final class JobStream implements PartSink {
     /** Waits for the program's handler, since the next job of a group must not run beside it. */
     private void awaitStop(Duration patience) {
         tellCancellation();
-        Runnable unused = outcome.completeOnTimeout(() -> {}, patience.toMillis(), TimeUnit.MILLISECONDS).join();
+        Runnable unused = outcome.completeOnTimeout(() -> {}, patience.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
         stream.cancel();
     }
 

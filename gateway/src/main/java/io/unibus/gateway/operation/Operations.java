@@ -1,7 +1,7 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobHandle;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.ClientEvents;
@@ -52,12 +52,23 @@ public final class Operations {
             plain("present", CallOperations::present),
             entry("presence", Kind.STREAM, Place.WORKER, CallOperations::presence),
             plain("jobs.submit", JobOperations::submit),
-            plain("jobs.submit_all", JobOperations::submitAll), plain("jobs.get", JobOperations::get),
+            plain("jobs.submit_all", JobOperations::submitAll),
+            plain("jobs.get", JobOperations::get),
             plain("jobs.list", JobOperations::list),
             entry("jobs.wait", Kind.WAITING, Place.WORKER, JobOperations::await),
-            plain("jobs.content", JobOperations::content),plain("jobs.cancel", JobOperations.change(JobHandle::cancel)),plain("jobs.retry", JobOperations.change(JobHandle::retry)),plain("jobs.forget", JobOperations.change(JobHandle::forget)),plain("jobs.stats", JobOperations::stats), plain("schedules.set", JobOperations::schedule), plain("schedules.list", JobOperations::schedules), plain("schedules.remove", JobOperations::unschedule), entry("work", Kind.STREAM, Place.REGISTRY, WorkOperations::work),
-entry("progress", Kind.SHORT, Place.AT_ONCE, WorkOperations.onJob(WorkOperations::progress)),
-step("steps.find", WorkOperations::findStep), step("steps.store", WorkOperations::storeStep), step("sleep", WorkOperations::sleep),
+            plain("jobs.content", JobOperations::content),
+            plain("jobs.cancel", JobOperations.change(JobHandle::cancel)),
+            plain("jobs.retry", JobOperations.change(JobHandle::retry)),
+            plain("jobs.forget", JobOperations.change(JobHandle::forget)),
+            plain("jobs.stats", JobOperations::stats),
+            plain("schedules.set", JobOperations::schedule),
+            plain("schedules.list", JobOperations::schedules),
+            plain("schedules.remove", JobOperations::unschedule),
+            entry("work", Kind.STREAM, Place.REGISTRY, WorkOperations::work),
+            entry("progress", Kind.SHORT, Place.AT_ONCE, WorkOperations.onJob(WorkOperations::progress)),
+            step("steps.find", WorkOperations::findStep),
+            step("steps.store", WorkOperations::storeStep),
+            step("sleep", WorkOperations::sleep),
             entry("events", Kind.STREAM, Place.WORKER, Operations::events));
 
     private Operations() {}
@@ -101,7 +112,8 @@ step("steps.find", WorkOperations::findStep), step("steps.store", WorkOperations
                 .with("protocol", PROTOCOL)
                 .with("version", request.gateway().version())
                 .with("endpoint", request.client().endpoint().nkey())
-                .with("queues", true).with("limits", GatewayLimits.toJson());
+                .with("queues", true)
+                .with("limits", GatewayLimits.toJson());
     }
 
     private static void events(OpenRequest request, JsonMap params) {

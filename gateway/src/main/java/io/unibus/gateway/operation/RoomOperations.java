@@ -31,9 +31,10 @@ final class RoomOperations {
 
     static JsonMap create(OpenRequest request, JsonMap params) {
         RoomPolicy policy = new RoomPolicy(params.bool("encrypted").orElse(true), history(params));
-if (params.bool("queue").orElse(false)) {
-policy = policy.withQueue(policy.history().orElse(new HistoryPolicy(DEFAULT_HISTORY_AGE, DEFAULT_HISTORY_BYTES)));
-}
+        if (params.bool("queue").orElse(false)) {
+            policy = policy.withQueue(
+                    policy.history().orElse(new HistoryPolicy(DEFAULT_HISTORY_AGE, DEFAULT_HISTORY_BYTES)));
+        }
         Optional<Subject> subject = params.text("subject").map(Subject::new);
         return JsonViews.room(request.client()
                 .createRoom(subject, policy, Params.name(params))

@@ -1,21 +1,22 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.gateway.session.RunningJobs;
-import io.unibus.gateway.view.JsonViews;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import io.unibus.client.job.JobSleepException;
-import io.unibus.gateway.json.JsonMap;
-import io.unibus.client.call.ServiceOffer;
-import java.util.function.BiFunction;
-import io.unibus.client.job.JobQueue;
-import io.unibus.gateway.session.OpenRequest;
-import io.unibus.gateway.view.Content;
-import io.unibus.gateway.json.Json;
 import io.unibus.client.call.ServiceHandle;
-import java.util.function.BiConsumer;
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobSleepException;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.session.RunningJobs;
+import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.JsonViews;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+
 /** The methods of a worker: it takes jobs, and stores their progress, steps and sleeps. */
 final class WorkOperations {
     /** The time that a cancelled handler gets to stop, if its program does not promise to report that. */
@@ -32,7 +33,8 @@ final class WorkOperations {
         CompletableFuture<ServiceHandle> offered = new CompletableFuture<>(); // a handler may begin before work returns
         Runnable withdraw = () -> offered.join().close();
         IncomingStream.offer(request, () -> {
-            ServiceHandle service = jobs.work(offer, job -> running.run(() -> new JobStream(request, job).run(withdraw, patience)));
+            ServiceHandle service =
+                    jobs.work(offer, job -> running.run(() -> new JobStream(request, job).run(withdraw, patience)));
             offered.complete(service);
             running.add(service);
             request.onEnd(() -> running.remove(service));
@@ -63,7 +65,8 @@ final class WorkOperations {
 
     static JsonMap storeStep(IncomingJob job, JsonMap params) {
         Content value = Content.required(params);
-        return JsonViews.part(job.storeStep(params.requiredText("name"), value.type(), value.bytes())).value();
+        return JsonViews.part(job.storeStep(params.requiredText("name"), value.type(), value.bytes()))
+                .value();
     }
 
     static JsonMap sleep(IncomingJob job, JsonMap params) {

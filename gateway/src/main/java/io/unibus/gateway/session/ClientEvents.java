@@ -1,6 +1,5 @@
 package io.unibus.gateway.session;
 
-import java.util.Optional;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
@@ -15,6 +14,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Logs the events of the client, and passes them to those who listen. Thread-safe. */

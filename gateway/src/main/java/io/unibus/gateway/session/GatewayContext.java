@@ -23,7 +23,8 @@ public record GatewayContext(
         KeyedExecutor queues,
         GatewayLimits limits,
         ClientEvents events,
-        RoomNames rooms, RunningJobs jobs,
+        RoomNames rooms,
+        RunningJobs jobs,
         Set<String> savedPositions,
         AtomicBoolean isClosed) {
     /** Creates the state of a gateway without requests. */
@@ -36,7 +37,8 @@ public record GatewayContext(
                 new KeyedExecutor(threads),
                 new GatewayLimits(),
                 new ClientEvents(),
-                new RoomNames(), new RunningJobs(),
+                new RoomNames(),
+                new RunningJobs(),
                 ConcurrentHashMap.newKeySet(),
                 new AtomicBoolean());
     }

@@ -1,7 +1,6 @@
 package io.unibus.gateway.session;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.Content;
@@ -112,7 +111,7 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         }
         Executor place = switch (operation.place()) {
             case AT_ONCE -> Runnable::run;
-case WORKER -> gateway.workers();
+            case WORKER -> gateway.workers();
             case OWN_THREAD -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
             case REGISTRY ->
@@ -127,8 +126,8 @@ case WORKER -> gateway.workers();
         }
         run(request, place, () -> {
             if (operation.place() != Operation.Place.AT_ONCE) {
-awaitSpace(request);
-}
+                awaitSpace(request);
+            }
             if (!request.isEnded()) {
                 operation.code().accept(request, params);
             }
@@ -208,7 +207,9 @@ awaitSpace(request);
 
     @Override
     public Optional<PartSink> findIncoming(JsonMap params) {
-        return Optional.ofNullable(open.get(streamOf(params))).filter(OpenRequest::isIncoming).map(OpenRequest::awaitSink);
+        return Optional.ofNullable(open.get(streamOf(params)))
+                .filter(OpenRequest::isIncoming)
+                .map(OpenRequest::awaitSink);
     }
 
     /** Keeps new work, and so its answer, from adding to what a program does not read. */

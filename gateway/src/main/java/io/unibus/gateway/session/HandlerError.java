@@ -1,11 +1,12 @@
 package io.unibus.gateway.session;
 
-import io.unibus.gateway.view.GatewayException;
-import io.unibus.client.job.JobFailureException;
-import java.time.Duration;
 import io.unibus.client.CallException;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.GatewayException;
+import java.time.Duration;
 import java.util.Optional;
+
 /** The error with which a program finishes an incoming stream, as the handler of a call or of a job throws it. */
 public record HandlerError(CallException forCall, RuntimeException forJob) {
     static HandlerError read(JsonMap fields) {

@@ -102,8 +102,8 @@ public final class OpenRequest {
 
     /** Returns whether the program has asked for its end. */
     public boolean isCancelled() {
- return isCancelled;
-}
+        return isCancelled;
+    }
 
     public ItemWindow items() {
         return items;
@@ -232,7 +232,7 @@ public final class OpenRequest {
 
     /** Ends at the program's wish. */
     public void cancel() {
- isCancelled = true;
+        isCancelled = true;
         GatewayException error = new GatewayException("cancelled", "the program has cancelled the request");
         if (isIncoming()) {
             end(Optional.of(error), () -> {});

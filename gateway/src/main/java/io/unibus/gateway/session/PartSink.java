@@ -1,6 +1,5 @@
 package io.unibus.gateway.session;
 
-import io.unibus.client.CallException;
 import io.unibus.gateway.view.Content;
 import java.util.Optional;
 

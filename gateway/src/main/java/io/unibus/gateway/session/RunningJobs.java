@@ -1,10 +1,11 @@
 package io.unibus.gateway.session;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import io.unibus.client.call.ServiceHandle;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.call.ServiceHandle;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
 /** The services for jobs and the running handlers of one gateway, which its end gives time to finish. Thread-safe. */
 public final class RunningJobs {
     private final Set<ServiceHandle> services = ConcurrentHashMap.newKeySet();

@@ -54,7 +54,7 @@ public final class StdioServer implements AutoCloseable {
         DaemonThreads.start("gateway-writer", this::write);
         try {
             pipeEnded.await();
-session.endWaiting(); // nobody is left to finish its jobs
+            session.endWaiting(); // nobody is left to finish its jobs
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

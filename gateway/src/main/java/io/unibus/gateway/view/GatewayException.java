@@ -163,7 +163,8 @@ public final class GatewayException extends RuntimeException {
 
     /** Returns the error object of JSON-RPC. */
     public JsonMap toJson() {
-        JsonMap data = Json.object().with("code", code).withOptional("ran", ran()).withAll(details);
+        JsonMap data =
+                Json.object().with("code", code).withOptional("ran", ran()).withAll(details);
         return Json.object()
                 .with("code", number)
                 .with("message", getMessage())

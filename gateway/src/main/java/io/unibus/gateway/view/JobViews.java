@@ -1,51 +1,34 @@
 package io.unibus.gateway.view;
 
-import io.unibus.protocol.Endpoint;
-import io.unibus.client.job.JobInfo;
-import io.unibus.client.job.JobRequest;
-import io.unibus.gateway.json.Json;
-import java.time.Instant;
-import io.unibus.gateway.json.JsonMap;
-import io.unibus.client.job.JobSchedule;
-import java.util.Optional;
-import io.unibus.client.job.JobDetails;
-import io.unibus.protocol.chain.MemberName;
-import io.unibus.client.job.QueueStats;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSchedule;
+import io.unibus.client.job.QueueStats;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.protocol.chain.MemberName;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
 /** Jobs, schedules and the counts of a queue, as the protocol shows them. */
 public final class JobViews {
     private JobViews() {}
 
-    public static JsonMap job(JobInfo job) {
-        return Json.object()
-                .with("id", job.id())
-                .with("service", job.service())
-                .withOptional("key", job.key())
-                .with("state", JsonViews.word(job.state()))
-                .withOptional("error", job.error())
-                .with("attempts", job.attempts())
-                .with("max_attempts", job.maxAttempts())
-                .with("submitted_at", job.submitted().toString())
-                .with("submitter", job.submitter().nkey())
-                .withOptional("submitter_name", job.submitterName().map(MemberName::value))
-                .withOptional("worker", job.worker().map(Endpoint::nkey))
-                .withOptional("worker_name", job.workerName().map(MemberName::value));
-    }
-
-
     public static JsonMap job(JobDetails job) {
-        return job(job.info()).withAll(Json.object()
-                .with("phase", JsonViews.word(job.phase()))
-                .with("priority", job.priority())
-                .withOptional("group", job.group())
-                .withOptional("schedule", job.schedule())
-                .withOptional("due_at", job.due().map(Instant::toString))
-                .withOptional("ended_at", job.ended().map(Instant::toString))
-                .with("cancelling", job.isCancelling())
-                .withOptional("progress", job.progress())
-                .with("steps", JsonViews.list(job.steps(), Json::of))
-                .with("errors", JsonViews.list(job.errors(), JobViews::error)));
+        return JsonViews.job(job.info())
+                .withAll(Json.object()
+                        .with("phase", JsonViews.word(job.phase()))
+                        .with("priority", job.priority())
+                        .withOptional("group", job.group())
+                        .withOptional("schedule", job.schedule())
+                        .withOptional("due_at", job.due().map(Instant::toString))
+                        .withOptional("ended_at", job.ended().map(Instant::toString))
+                        .with("cancelling", job.isCancelling())
+                        .withOptional("progress", job.progress())
+                        .with("steps", JsonViews.list(job.steps(), Json::of))
+                        .with("errors", JsonViews.list(job.errors(), JobViews::error)));
     }
 
     private static JsonMap error(JobDetails.AttemptError error) {
@@ -57,7 +40,8 @@ public final class JobViews {
     }
 
     public static JsonMap content(JobRequest job) {
-        JsonMap fields = JsonViews.part(job.body()).value()
+        JsonMap fields = JsonViews.part(job.body())
+                .value()
                 .with("headers", JsonViews.headers(job.headers()))
                 .with("lease_ms", job.lease().toMillis());
         return withMillis(withMillis(fields, "time_limit_ms", job.timeLimit()), "backoff_ms", job.backoff());

@@ -58,7 +58,8 @@ public final class JsonViews {
                         .with("max_age_ms", kept.maxAge().toMillis())
                         .with("max_bytes", kept.maxBytes()))
                 .map(history -> fields.with("history", history))
-.map(kept -> room.policy().isQueue() ? kept.with("queue", true) : kept)                .orElse(fields);
+                .map(kept -> room.policy().isQueue() ? kept.with("queue", true) : kept)
+                .orElse(fields);
     }
 
     public static JsonMap member(Member member) {
@@ -140,5 +141,21 @@ public final class JsonViews {
                 .with("description", service.description())
                 .with("capacity", service.capacity())
                 .with("takes_jobs", service.takesJobs());
+    }
+
+    public static JsonMap job(JobInfo job) {
+        return Json.object()
+                .with("id", job.id())
+                .with("service", job.service())
+                .withOptional("key", job.key())
+                .with("state", word(job.state()))
+                .withOptional("error", job.error())
+                .with("attempts", job.attempts())
+                .with("max_attempts", job.maxAttempts())
+                .with("submitted_at", job.submitted().toString())
+                .with("submitter", job.submitter().nkey())
+                .withOptional("submitter_name", job.submitterName().map(MemberName::value))
+                .withOptional("worker", job.worker().map(Endpoint::nkey))
+                .withOptional("worker_name", job.workerName().map(MemberName::value));
     }
 }

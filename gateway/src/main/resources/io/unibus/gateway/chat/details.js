@@ -1,8 +1,8 @@
 // Shows who and what is in a room: members, services, jobs and the fingerprint.
 
 import { confirmRemoval } from './dialogs.js';
-import { SHOWN_JOBS } from './room.js';
 import { avatar, button, byId, counted, el, fill, time } from './dom.js';
+import { SHOWN_JOBS } from './room.js';
 
 /** @import { Room, Target } from './room.js' */
 /** @import { Job, Member } from './types.js' */
@@ -39,7 +39,8 @@ export function showDetails(room, me, choose) {
   fill(byId('jobs'), [id, jobs.slice(0, SHOWN_JOBS), jobs.length, room.jobsProblem], () => [
     room.jobsProblem && el('li', 'problem', `Not up to date: ${room.jobsProblem}`),
     ...jobs.slice(0, SHOWN_JOBS).map((job) => jobRow(room, job)),
-    jobs.length > SHOWN_JOBS && el('li', 'hint', `and ${room.info.queue ? 'more jobs' : counted(jobs.length - SHOWN_JOBS, 'more job')}: unibus job list`),
+    jobs.length > SHOWN_JOBS &&
+      el('li', 'hint', `and ${room.info.queue ? 'more jobs' : counted(jobs.length - SHOWN_JOBS, 'more job')}: unibus job list`),
   ]);
 
   byId('fingerprint-section').hidden = !room.fingerprint;

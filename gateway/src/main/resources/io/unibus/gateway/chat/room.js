@@ -331,7 +331,7 @@ export class Room {
       case 'refused':
         return `A message was refused: ${detail}`;
       case 'false-checkpoint':
- return `${author ? `{${author}}` : 'A member or a node'} stored a false checkpoint: jobs can be lost or run again`;
+        return `${author ? `{${author}}` : 'A member or a node'} stored a false checkpoint: jobs can be lost or run again`;
       case 'rekey-due':
         return 'Somebody who has gone still has the key of this room, until an owner rekeys it';
       case 'room-denied':

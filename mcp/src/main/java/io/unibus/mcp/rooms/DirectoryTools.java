@@ -43,7 +43,8 @@ final class DirectoryTools {
                 .with("room", room.subject().value())
                 .with("id", room.roomId().value())
                 .with("encrypted", room.policy().encrypted())
-                .with("history", room.policy().history().isPresent()).with("queue", room.policy().isQueue());
+                .with("history", room.policy().history().isPresent())
+                .with("queue", room.policy().isQueue());
     }
 
     JsonMap who(ToolArguments arguments) throws InterruptedException {

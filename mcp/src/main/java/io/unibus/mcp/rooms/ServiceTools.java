@@ -101,8 +101,7 @@ final class ServiceTools {
                 .jobs()
                 .find(arguments.text("job_id"))
                 .orElseThrow(() -> new ToolException(
-                        "job-not-found",
-                        "This room has no such job. Check room and job_id; or it has expired."));
+                        "job-not-found", "This room has no such job. Check room and job_id; or it has expired."));
         return outcome(job, clock);
     }
 
@@ -115,7 +114,11 @@ final class ServiceTools {
             JobInfo info = job.info();
             if (e instanceof CallException call && call.code().equals(CallException.DEADLINE)) {
                 JsonMap open = describe(info)
-                        .with("state", info.state() == JobInfo.State.WAITING ? "waiting" : "running") // also if it has just ended
+                        .with(
+                                "state",
+                                info.state() == JobInfo.State.WAITING
+                                        ? "waiting"
+                                        : "running") // also if it has just ended
                         .with("next", "Get the result by `read` with this room, this id as job_id, and wait_seconds.");
                 return ToolResult.of(Json.object().with("job", open));
             }

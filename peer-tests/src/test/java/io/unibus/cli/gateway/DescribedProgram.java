@@ -78,16 +78,21 @@ final class DescribedProgram {
                         operation,
                         description.fieldsOf(type),
                         inner -> toParams.apply(Json.object().with(field.name(), inner)));
-if (type.startsWith("[")) {
-assertRead(operation, description.fieldsOf(type.substring(1, type.length() - 1)), inner -> toParams.apply(withFirstElement(toParams.apply(Json.object()), field.name(), inner)));
-}
+                if (type.startsWith("[")) {
+                    assertRead(
+                            operation,
+                            description.fieldsOf(type.substring(1, type.length() - 1)),
+                            inner -> toParams.apply(
+                                    withFirstElement(toParams.apply(Json.object()), field.name(), inner)));
+                }
             }
         }
     }
 
     /** Returns an array param with only its first element, in which some fields are replaced. */
     private static JsonMap withFirstElement(JsonMap params, String name, JsonMap replaced) {
-        return Json.object().with(name, Json.array(List.of(((JsonMap) params.array(name).get(0)).withAll(replaced))));
+        return Json.object()
+                .with(name, Json.array(List.of(((JsonMap) params.array(name).get(0)).withAll(replaced))));
     }
 
     JsonMap ask(String operation, String params) throws Exception {

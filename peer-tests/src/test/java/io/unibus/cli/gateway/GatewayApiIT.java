@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class GatewayApiIT {
     private static final String ROOM = "'room':'team'";
-private static final String QUEUE = "'room':'queue'";
+    private static final String QUEUE = "'room':'queue'";
 
     private final CompletableFuture<ClientListener> listener = new CompletableFuture<>();
 
@@ -90,8 +90,8 @@ private static final String QUEUE = "'room':'queue'";
         makeCalls(alice, team);
         serveCalls(alice, team);
         useJobs(alice);
-useQueue(alice);
-useSchedules(alice);
+        useQueue(alice);
+        useSchedules(alice);
         useInvitationStrings(alice);
         manageRooms(alice, bob.endpoint());
         Json events = alice.open("events", "");
@@ -163,9 +163,12 @@ useSchedules(alice);
     private static void useQueue(DescribedProgram alice) throws Exception {
         alice.ask("rooms.create", "'subject':'queue','name':'Alice','queue':true");
         String service = QUEUE + ",'service':'sum'";
-        String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + ",'key':'k','group':'g','time_limit_ms':60000,'backoff_ms':5"));
+        String job = QUEUE + ","
+                + idOf(alice.ask(
+                        "jobs.submit", service + ",'key':'k','group':'g','time_limit_ms':60000,'backoff_ms':5"));
         alice.ask("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','key':'k'}]");
-        alice.error(alice.begin("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','delay_ms':600000},{}]"));
+        alice.error(
+                alice.begin("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','delay_ms':600000},{'service':''}]"));
         alice.ask("jobs.content", job);
         alice.ask("jobs.stats", QUEUE);
         Json work = alice.open("work", service);
@@ -217,7 +220,7 @@ useSchedules(alice);
         gateway.onMemberRevoked(room, member);
         gateway.onMemberRemoved(room, peer, peer);
         gateway.onRekeyDue(room);
-gateway.onFalseCheckpoint(room, Optional.of(peer));
+        gateway.onFalseCheckpoint(room, Optional.of(peer));
         gateway.onLoss(new MessageLoss(room, MessageLoss.Cause.ROLLED_BACK, 1));
         gateway.onMissing(room, peer, 1);
         gateway.onRefused(new RefusedFrame(room, FrameRefusal.REPLAYED, Optional.of(peer), "test"));

@@ -259,6 +259,37 @@ class HttpGatewayIT {
     }
 
     @Test
+    void queueIsUsedOverHttp() throws IOException {
+        bob.ok("POST /rooms", "{\"subject\":\"queue\",\"queue\":true}");
+        String job = "/rooms/queue/jobs/"
+                + bob.ok("POST /rooms/queue/jobs?service=build&priority=-1&header=a:b&backoff_ms=3600000", "42")
+                        .requiredText("id");
+        try (Events worker = bob.events("GET /rooms/queue/work/build?rate_starts=9&rate_period_ms=1&confirms_end")) {
+            String first = "/streams/" + worker.item().requiredText("stream");
+            bob.ok("POST " + first + "/progress", "{\"text\":\"half\"}");
+            bob.ok("POST " + first + "/steps/a%2Fb", "stored");
+            assertThat(bob.ok("POST " + first + "/sleeps/nap?duration_ms=0").bool("asleep"))
+                    .contains(false);
+            bob.ok("POST " + first + "/finish?retry_after_ms=1", "later");
+            String second = "/streams/" + worker.item().requiredText("stream");
+            assertThat(bob.ok("GET " + second + "/steps/a%2Fb")).asString().contains("stored");
+            assertThat(bob.refusal("GET " + first + "/steps/a", "")).isEqualTo("404 unknown-stream");
+            bob.ok("POST " + second + "/finish?error=bad&permanent", "never");
+            assertThat(bob.refusal("GET " + job + "/result", "")).isEqualTo("502 bad");
+        }
+        assertThat(bob.ok("GET /rooms/queue/jobs?phases=failed,done").array("jobs"))
+                .containsExactly(bob.ok("GET " + job));
+        assertThat(bob.ok("GET " + job + "/content").text("text")).contains("42");
+        assertThat(bob.refusal("POST /rooms/queue/job-batches", "{\"jobs\":[{\"service\":\"a\"},{}]}"))
+                .isEqualTo("400 invalid-params");
+        assertThat(bob.ok("GET /rooms/queue/job-stats").array("services")).hasSize(2);
+        JsonMap schedule = bob.ok("POST /rooms/queue/schedules/daily?service=a&cron=0+9+*+*+*");
+        assertThat(bob.ok("GET /rooms/queue/schedules").array("schedules")).containsExactly(schedule);
+        assertThat(bob.ok("DELETE /rooms/queue/schedules/daily").bool("changed"))
+                .contains(true);
+    }
+
+    @Test
     void jobIsWorkedOverHttp() throws IOException {
         try (Events worker = bob.events("GET /rooms/team/work/build")) {
             String id = bob.ok("POST /rooms/team/jobs?service=build", "42").requiredText("id");

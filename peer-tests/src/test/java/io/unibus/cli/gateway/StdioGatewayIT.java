@@ -338,6 +338,21 @@ final class StdioGatewayIT {
     }
 
     @Test
+    @Tag("long")
+    void cancelledJobEndsAlthoughItsProgramNeverSaysSo() throws Exception {
+        alice.ask("rooms.create", "'subject':'silent','queue':true");
+        alice.ask("jobs.submit", "'room':'silent','service':'sum'");
+        JsonMap incoming = alice.item(alice.open("work", "'room':'silent','service':'sum'"));
+        String job = "'room':'silent','id':'" + incoming.requiredText("id") + "'";
+
+        alice.ask("jobs.cancel", job);
+
+        alice.notification(incoming.get("stream").orElseThrow(), "cancelled");
+        assertThat(alice.errorCode(alice.begin("jobs.wait", job))).isEqualTo("cancelled");
+        assertThat(alice.ask("page", "'room':'silent'").array("messages")).isEmpty();
+    }
+
+    @Test
     void recordsOfJobsAreNoMessages() throws Exception {
         BusRoom room = roomWithBob("mixed", true);
         for (String text : List.of("a", "b", "c")) {

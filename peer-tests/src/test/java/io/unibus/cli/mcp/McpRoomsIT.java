@@ -9,6 +9,7 @@ import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.node.TestNode;
@@ -184,6 +185,28 @@ final class McpRoomsIT {
         begun.await();
         host.write("notifications/cancelled", "'params':{'requestId':" + endless + "}");
         assertThat(ended.await(20, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void jobOfAQueueIsTriedAgainAndIsNoMessage() throws IOException {
+        BusRoom queue = room("queue", STORED.withQueue(STORED.history().orElseThrow()));
+        queue.jobs().work("shout", job -> {
+            if (job.attempt() == 1) {
+                throw JobFailureException.retryAfter(Duration.ZERO, "hoarse", "not yet");
+            }
+            job.reply("HEY");
+        });
+
+        JsonMap done = host.use("submit_job", "'room':'queue','service':'shout','wait_seconds':30");
+
+        JsonMap job = done.object("job").orElseThrow();
+        assertThat(textOf(job)).isEqualTo("HEY");
+        assertThat(host.use("read", "'room':'queue','job_id':'" + job.requiredText("id") + "'"))
+                .isEqualTo(done);
+        assertThat(host.use("rooms", "")).asString().contains("\"queue\":true");
+        host.use("send", "'room':'queue','text':'said'");
+        assertThat(texts(host.use("read", "'room':'queue','since_seconds':600")))
+                .containsExactly("said");
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.unibus.gateway.http;
 
-import io.unibus.client.job.JobPhase;
-import io.unibus.node.http.exchange.Route;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.api.GatewayDescription;
@@ -10,6 +8,7 @@ import io.unibus.client.MessageLoss;
 import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.invitation.InvitationInfo;
 import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobPhase;
 import io.unibus.gateway.operation.Operations;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.MemberRole;
@@ -70,13 +69,20 @@ final class GatewayApiTest {
     @Test
     void enumsHaveTheDescribedWords() {
         Map<String, Enum<?>[]> enums = Map.of(
-                "role", MemberRole.values(),
-                "presence-kind", PresenceEvent.Kind.values(),
-                "job-state", JobInfo.State.values(),
-                "job-phase", JobPhase.values(),
-"invitation-state", InvitationInfo.State.values(),
-                "loss-cause", MessageLoss.Cause.values(),
-                "ran", CallException.Ran.values());
+                "role",
+                MemberRole.values(),
+                "presence-kind",
+                PresenceEvent.Kind.values(),
+                "job-state",
+                JobInfo.State.values(),
+                "job-phase",
+                JobPhase.values(),
+                "invitation-state",
+                InvitationInfo.State.values(),
+                "loss-cause",
+                MessageLoss.Cause.values(),
+                "ran",
+                CallException.Ran.values());
 
         enums.forEach((name, constants) -> assertThat(Arrays.stream(constants).map(GatewayApiTest::word))
                 .containsExactlyInAnyOrderElementsOf(description.lines("enum " + name, "word")));
