@@ -213,7 +213,7 @@ public final class BusRoom {
     }
 
     /**
-     * Returns the room's jobs. Their records are messages of the room, so use it for nothing else.
+     * Returns the jobs of a queue, or of a room with history. Their records are messages of the room, so use it for nothing else.
      *
      * @throws ProblemException {@code room-not-encrypted} or {@code room-without-history}
      */

@@ -4,6 +4,7 @@ import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -156,7 +157,7 @@ final class QueueJudge implements QueueReplay.Observer {
                     check(course.isOpen || course.endPosition == frame.position(), "a job has ended twice");
                     course.outcomes.add(
                             record instanceof QueueRecord.Done done
-                                    ? done.result().toPart().text()
+                                    ? QueueLog.partOf(done.result()).text()
                                     : job.code());
                     course.isOpen = false;
                     course.endPosition = frame.position();

@@ -18,6 +18,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.nats.client.Options;
+import io.unibus.client.ClientException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +53,10 @@ class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(resideInAPackage("io.unibus.client.internal.."), resideInAPackage("io.unibus.client"))
+                // The sealed exceptions of the library share one package, and use no type of jobs.
+                .ignoreDependency(
+                        resideInAPackage("io.unibus.client.job"),
+                        JavaClass.Predicates.assignableTo(ClientException.class))
                 .because("each package must be understood without those that use it")
                 .check(unibus);
     }

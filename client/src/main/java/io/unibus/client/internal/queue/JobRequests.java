@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue;
 
 import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -42,7 +43,7 @@ final class JobRequests {
 
     static JobRequest fromRecord(QueueRecord.Submit record) {
         JobTerms terms = record.terms();
-        CallPart body = record.content().toPart();
+        CallPart body = QueueLog.partOf(record.content());
         JobRequest request = JobRequest.to(terms.service())
                 .bytes(body.type(), body.bytes())
                 .lease(Duration.ofMillis(terms.leaseMillis()))

@@ -138,8 +138,7 @@ final class QueueResults implements LedgerObserver {
         if (found.isPresent()
                 && found.get().record() instanceof QueueRecord.Done done
                 && done.job().equals(job.id())) {
-            return new JobResult(
-                    found.get().sender(), job.attempts(), done.result().toPart());
+            return new JobResult(found.get().sender(), job.attempts(), QueueLog.partOf(done.result()));
         }
         throw trimmed(job);
     }

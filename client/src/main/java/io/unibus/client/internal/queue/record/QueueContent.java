@@ -1,7 +1,5 @@
 package io.unibus.client.internal.queue.record;
 
-import io.unibus.client.CallException;
-import io.unibus.client.call.CallPart;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import java.util.Optional;
@@ -27,13 +25,5 @@ public record QueueContent(MessageType type, byte[] bytes, Optional<QueueId> fil
 
     void write(QueueOutput out) {
         out.text(type.value()).bytes(bytes).optional(file, out::id);
-    }
-
-    /** @throws CallException when it is a stored file */
-    public CallPart toPart() {
-        if (file.isPresent()) {
-            throw new CallException(CallException.TOO_LARGE, "the content is a stored file: use a newer unibus");
-        }
-        return new CallPart(type, bytes);
     }
 }

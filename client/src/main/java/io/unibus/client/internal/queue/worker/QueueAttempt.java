@@ -77,7 +77,7 @@ final class QueueAttempt {
     @GuardedBy("live")
     private long progressAt;
 
-    /** Call it with the ledger's monitor. */
+    /** Creates the attempt for a job that was just taken. The caller holds the ledger's monitor. */
     QueueAttempt(QueueLog log, LedgerJob job) {
         this.log = log;
         this.live = log.live();

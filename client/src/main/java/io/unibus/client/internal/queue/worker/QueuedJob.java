@@ -176,7 +176,7 @@ final class QueuedJob implements IncomingJob {
                     if (found instanceof QueueRecord.Step stored
                             && stored.job().equals(job.id())
                             && stored.name().equals(name)) {
-                        return stored.value().toPart();
+                        return QueueLog.partOf(stored.value());
                     }
                     throw missing("a step of job " + job.id());
                 });
@@ -210,7 +210,7 @@ final class QueuedJob implements IncomingJob {
             if (stepsSoFar().size() >= QueueLimits.MOST_STEPS) {
                 throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
-            stored = write(step) ? Optional.of(step.value().toPart()) : findStep(name);
+            stored = write(step) ? Optional.of(QueueLog.partOf(step.value())) : findStep(name);
         }
         return stored.get();
     }
