@@ -429,7 +429,7 @@ paths:
         deleted by age and size. Frames of epochs for which the caller has no sealed key are left out, such as those of epochs
         before its invitation. A new member can read the earlier messages of the current epoch; rekey the room first to prevent
         that. To read the next page, set `after` to `Unibus-Through-Sequence`, until that reaches
-        `Unibus-Last-Sequence`.
+        `Unibus-Last-Sequence`. The history of a queue is its log, which leaves out no epoch and is trimmed up to a checkpoint.
       parameters:
         - name: after
           in: query
@@ -496,6 +496,165 @@ paths:
                       code:
                         type: string
                         enum: [history-unavailable, busy, quorum-unconfirmed, store-unavailable, store-migrated, node-restarted]
+
+  /rooms/{room}/checkpoints:
+    parameters:
+      - $ref: "#/components/parameters/Room"
+    get:
+      operationId: listCheckpoints
+      tags: [rooms]
+      summary: List the checkpoints of a queue
+      description: |
+        For its members. The log has every frame after each listed checkpoint. The list is never stale, and has at most 32 entries.
+      responses:
+        "200":
+          description: The checkpoints, by ascending position.
+          content:
+            application/json:
+              schema:
+                title: CheckpointList
+                type: object
+                required: [checkpoints]
+                properties:
+                  checkpoints:
+                    type: array
+                    description: Names of the form `POSITION-DIGEST-UPLOADER`. The digest is the SHA-256 of the manifest, in hexadecimal.
+                    items: { type: string }
+        "400": { $ref: "#/components/responses/MalformedQueueRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/QueuePartNotFound" }
+        "409": { $ref: "#/components/responses/QueueConflict" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/QueueUnavailable" }
+    post:
+      operationId: uploadCheckpoint
+      tags: [rooms]
+      summary: Upload a part of a checkpoint
+      description: |
+        For members of a queue. An upload is the manifest, followed by the sealed state. Send its parts in order, to any node. Each
+        part may be repeated. The last one makes the checkpoint visible. An upload is dropped after two minutes without progress, or
+        when other uploads need its space.
+      parameters:
+        - name: upload
+          in: query
+          required: true
+          description: A random id, the same for all parts.
+          schema: { type: string, pattern: "^[0-9a-f]{32}$" }
+        - name: size
+          in: query
+          required: true
+          description: The number of bytes in all parts.
+          schema: { type: integer, minimum: 1 }
+        - name: part
+          in: query
+          description: The index of the part. Each part but the last has 262,144 bytes.
+          schema: { type: integer, minimum: 0, default: 0 }
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: { type: string, format: binary }
+      responses:
+        "204":
+          description: The part is stored.
+        "400": { $ref: "#/components/responses/MalformedQueueRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/QueuePartNotFound" }
+        "408": { $ref: "#/components/responses/BodyTooSlow" }
+        "409": { $ref: "#/components/responses/QueueConflict" }
+        "413": { $ref: "#/components/responses/BodyTooLarge" }
+        "415": { $ref: "#/components/responses/ContentCoded" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/QueueUnavailable" }
+
+  /rooms/{room}/checkpoints/{checkpoint}:
+    parameters:
+      - $ref: "#/components/parameters/Room"
+      - name: checkpoint
+        in: path
+        required: true
+        description: A name from the list of checkpoints.
+        schema: { type: string }
+    get:
+      operationId: readCheckpoint
+      tags: [rooms]
+      summary: Read a part of a checkpoint
+      description: For members of a queue. The parts are those that were uploaded.
+      parameters:
+        - name: part
+          in: query
+          description: The index of the part. Each part but the last has 262,144 bytes.
+          schema: { type: integer, minimum: 0, default: 0 }
+      responses:
+        "200":
+          description: The part.
+          headers:
+            Unibus-Upload:
+              required: true
+              description: The id of the upload. Parts with different ids do not belong together.
+              schema: { type: string }
+            Unibus-Upload-Size:
+              required: true
+              description: The number of bytes in all parts.
+              schema: { type: integer }
+          content:
+            application/octet-stream:
+              schema: { type: string, format: binary }
+        "400": { $ref: "#/components/responses/MalformedQueueRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/QueuePartNotFound" }
+        "409": { $ref: "#/components/responses/QueueConflict" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/QueueUnavailable" }
+
+  /rooms/{room}/frames:
+    parameters:
+      - $ref: "#/components/parameters/Room"
+    get:
+      operationId: readFrames
+      tags: [rooms]
+      summary: Read frames of a queue by their positions
+      description: |
+        For its members. The frames come from the log, or from those that were kept when it was trimmed. A kept frame has no id, and
+        has the time at which it was copied. A position that the log has not reached gets `history-unavailable`.
+      parameters:
+        - name: positions
+          in: query
+          required: true
+          description: 1 to 128 ascending positions, separated by commas.
+          schema: { type: string }
+      responses:
+        "200":
+          description: Records in the formats of a history. The answer ends after about 2 MiB, but covers at least the first position.
+          headers:
+            Unibus-Through-Sequence:
+              required: true
+              description: The last position that the answer covers. A frame up to there that it lacks is gone.
+              schema: { type: integer, format: int64 }
+          content:
+            application/vnd.unibus.history:
+              schema: { type: string, format: binary }
+            application/x-ndjson:
+              schema: { type: string }
+              x-line-schema: { $ref: "#/components/schemas/HistoryRecord" }
+        "400": { $ref: "#/components/responses/MalformedQueueRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/QueuePartNotFound" }
+        "409": { $ref: "#/components/responses/QueueConflict" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/QueueUnavailable" }
 
   /rooms/{room}/keys/{endpoint}:
     parameters:
@@ -2283,6 +2442,51 @@ components:
             allOf:
               - $ref: "#/components/schemas/Problem"
               - properties: { code: { enum: [malformed-room-id, malformed-endpoint, malformed-invitation-id, malformed-epoch, malformed-from, malformed-after, malformed-limit, malformed-cursor, malformed-caller, http-400] } }
+    MalformedQueueRequest:
+      description: |
+        A parameter or the manifest is malformed. `malformed-room-id`, `malformed-checkpoint`, `malformed-upload`, `malformed-size`,
+        `malformed-part`, `malformed-positions`, `malformed-endpoint`, `malformed-caller`, `http-400`.
+      content:
+        application/problem+json:
+          schema:
+            title: MalformedQueueRequestProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [malformed-room-id, malformed-checkpoint, malformed-upload, malformed-size, malformed-part, malformed-positions, malformed-endpoint, malformed-caller, http-400] } }
+    QueuePartNotFound:
+      description: |
+        `room-not-found`: the room does not exist, or the caller is no member. `room-deleted`: it was deleted.
+        `checkpoint-not-found`: the checkpoint was dropped, or has no such part.
+      content:
+        application/problem+json:
+          schema:
+            title: QueuePartNotFoundProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [room-not-found, room-deleted, checkpoint-not-found] } }
+    QueueConflict:
+      description: |
+        `room-not-a-queue`: the room is of another kind. `checkpoint-stale`: the log does not have the frame that the manifest names.
+        `upload-dropped`: earlier parts are missing, so begin a new upload.
+      content:
+        application/problem+json:
+          schema:
+            title: QueueConflictProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [room-not-a-queue, checkpoint-stale, upload-dropped] } }
+    QueueUnavailable:
+      description: |
+        The queue cannot be reached now. Every request may be repeated. `history-unavailable`, `busy`, `quorum-unconfirmed`,
+        `store-unavailable`, `store-migrated`, `node-restarted`.
+      headers: { Retry-After: { $ref: "#/components/headers/RetryAfter" } }
+      content:
+        application/problem+json:
+          schema:
+            title: QueueUnavailableProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [history-unavailable, busy, quorum-unconfirmed, store-unavailable, store-migrated, node-restarted] } }
     MalformedBody:
       description: |
         The body or a parameter is malformed. `malformed-json` (also an unknown, duplicate or missing field, or one of

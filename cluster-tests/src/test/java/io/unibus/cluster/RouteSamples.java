@@ -82,7 +82,8 @@ final class RouteSamples {
                 List.of("", "{" + signed.substring(1)),
                 "POST /rooms/{room}/rekey",
                 List.of("{\"epoch\":2," + keys + ",\"remove\":[\"GUEST\"]" + signed),
-                "POST /invitations",
+"POST /rooms/{room}/checkpoints", List.of("{}"),
+"POST /invitations",
                 List.of("{\"id\":\"" + INVITATION + "\",\"room_id\":\"" + sealed
                         + "\",\"handle\":\"new\",\"uses\":2,\"expires_at\":\""
                         + Instant.now().plus(Duration.ofDays(1)) + "\"}"),
@@ -136,7 +137,8 @@ final class RouteSamples {
         String target = parts[1].replace("{room}", room)
                 .replace("{endpoint}", endpoint)
                 .replace("{invitation}", INVITATION)
-                .replace("{file}", "main.js")
+                .replace("{checkpoint}", "1-" + "5a".repeat(32) + "-" + endpoint)
+.replace("{file}", "main.js")
                 .replace("{node}", "n1");
         return new RequestText(
                 parts[0],

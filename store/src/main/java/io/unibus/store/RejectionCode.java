@@ -22,7 +22,7 @@ public enum RejectionCode {
     HISTORY_FULL("history-full", Kind.CONFLICT),
     USER_LIMIT("user-limit", Kind.CONFLICT),
     ROOM_WITHOUT_HISTORY("room-without-history", Kind.CONFLICT),
-    ROOM_NOT_QUEUE("room-not-queue", Kind.CONFLICT),
+    ROOM_NOT_QUEUE("room-not-a-queue", Kind.CONFLICT),
     CHECKPOINT_NOT_FOUND("checkpoint-not-found", Kind.NOT_FOUND),
     CHECKPOINT_STALE("checkpoint-stale", Kind.CONFLICT),
     UPLOAD_DROPPED("upload-dropped", Kind.CONFLICT),

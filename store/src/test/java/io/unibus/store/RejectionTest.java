@@ -92,7 +92,7 @@ final class RejectionTest {
                         "user-limit",
                         "too-many-changes",
                         "room-without-history",
-                        "room-not-queue",
+                        "room-not-a-queue",
                         "checkpoint-not-found",
                         "checkpoint-stale",
                         "upload-dropped",

@@ -1,5 +1,8 @@
 package io.unibus.node.health;
 
+import java.util.HashMap;
+import io.unibus.node.history.StreamNames;
+import io.unibus.protocol.BusSubjects;
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
@@ -41,6 +44,19 @@ public final class Histories {
         this.bytes = all.stream().mapToLong(HistoryState::bytes).sum();
         this.maxBytes = all.stream().mapToLong(HistoryState::maxBytes).sum();
         this.tolerance = all.stream().mapToInt(HistoryState::tolerance).min().orElse(Integer.MAX_VALUE);
+    }
+
+    /** Returns the histories of streams, by their names. The two streams of a queue count as one history. */
+    static Histories ofStreams(Instant at, Map<String, HistoryState> streams) {
+        Map<RoomId, HistoryState> byRoom = new HashMap<>();
+        for (HistoryState stream : streams.values()) {
+            HistoryState log = streams.get(BusSubjects.historyStream(stream.room()));
+            HistoryState second = streams.get(StreamNames.ofQueue(stream.room()));
+            if (log != null) {
+                byRoom.put(log.room(), second == null ? log : log.withSecondStream(second));
+            }
+        }
+        return new Histories(at, byRoom);
     }
 
     public Instant at() {

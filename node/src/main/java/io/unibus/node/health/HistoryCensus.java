@@ -1,5 +1,6 @@
 package io.unibus.node.health;
 
+import io.unibus.node.history.StreamNames;
 import io.nats.client.Message;
 import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
@@ -53,6 +54,7 @@ public final class HistoryCensus implements AutoCloseable {
     private volatile Optional<Histories> latest = Optional.empty();
 
     // Only for the task.
+    private Map<String, HistoryState> byStream = Map.of();
     private int ticksLeft;
     private List<String> serversSeen = List.of();
 
@@ -85,8 +87,10 @@ public final class HistoryCensus implements AutoCloseable {
         }
         serversSeen = servers;
         Instant now = clock.instant();
-        Optional<Map<RoomId, HistoryState>> found = cluster.isPresent() ? survey(cluster.get(), servers) : listOwn();
-        found.map(byRoom -> new Histories(now, byRoom)).ifPresent(histories -> {
+        Optional<Map<String, HistoryState>> found = cluster.isPresent() ? survey(cluster.get(), servers) : listOwn();
+        found.ifPresent(streams -> {
+byStream = streams;
+Histories histories = Histories.ofStreams(now, streams);
             latest = Optional.of(histories);
             ticksLeft = (histories.whole() == histories.count() ? TICKS_WHEN_WHOLE : 1)
                     + histories.count() / HISTORIES_FOR_A_TICK;
@@ -94,35 +98,36 @@ public final class HistoryCensus implements AutoCloseable {
     }
 
     /** Asks the servers of a cluster, which answer without a quorum too. Keeps the histories whose servers are all silent. */
-    private Optional<Map<RoomId, HistoryState>> survey(ClusterKeeper keeper, List<String> servers)
+    private Optional<Map<String, HistoryState>> survey(ClusterKeeper keeper, List<String> servers)
             throws InterruptedException {
         if (servers.isEmpty() && latest.isEmpty()) {
             return Optional.empty();
         }
         ReplicaSurvey survey = keeper.survey().histories(servers);
-        Map<RoomId, HistoryState> found = new HashMap<>();
-        for (HistoryState known : latest.map(Histories::byRoom).orElse(Map.of()).values()) {
+        Map<String, HistoryState> found = new HashMap<>();
+        for (Map.Entry<String, HistoryState> stream : byStream.entrySet()) {
+HistoryState known = stream.getValue();
             if (survey.servers().size() < keeper.state().clusterSize() || servers.isEmpty()) {
                 if (known.replicas().stream().map(ReplicaState::server).noneMatch(survey.servers()::contains)) {
-                    found.put(known.room(), known.unreachable());
+                    found.put(stream.getKey(), known.unreachable());
                 }
             }
         }
         int wanted = keeper.replicas();
         survey.streams()
-                .forEach((stream, group) -> BusSubjects.roomOfHistory(stream)
-                        .ifPresent(room -> found.put(room, HistoryState.of(room, group, wanted))));
+                .forEach((stream, group) -> StreamNames.roomOf(stream)
+                        .ifPresent(room -> found.put(stream, HistoryState.of(room, group, wanted))));
         return Optional.of(found);
     }
 
     /** Lists the streams of a server without a cluster, a page at a time; empty if it does not answer. */
-    private Optional<Map<RoomId, HistoryState>> listOwn() throws InterruptedException {
-        Map<RoomId, HistoryState> found = new HashMap<>();
+    private Optional<Map<String, HistoryState>> listOwn() throws InterruptedException {
+        Map<String, HistoryState> found = new HashMap<>();
         try {
             for (int offset = 0; ; ) {
                 JsonValue page = page(offset);
                 List<JsonValue> streams = JsonValueUtils.readArray(page, "streams");
-                streams.forEach(stream -> own(stream).ifPresent(history -> found.put(history.room(), history)));
+                streams.forEach(stream -> own(stream).ifPresent(history -> found.put(nameOf(stream), history)));
                 offset += streams.size();
                 if (streams.isEmpty() || offset >= JsonValueUtils.readInteger(page, "total", 0)) {
                     return Optional.of(found);
@@ -147,11 +152,15 @@ public final class HistoryCensus implements AutoCloseable {
         return page;
     }
 
+    private static String nameOf(JsonValue stream) {
+        return JsonValueUtils.readString(JsonValueUtils.readObject(stream, "config"), "name", "");
+    }
+
     private Optional<HistoryState> own(JsonValue stream) {
         JsonValue config = JsonValueUtils.readObject(stream, "config");
         JsonValue state = JsonValueUtils.readObject(stream, "state");
         Optional<Long> last = Optional.of(JsonValueUtils.readLong(state, "last_seq", 0));
-        return BusSubjects.roomOfHistory(JsonValueUtils.readString(config, "name", ""))
+        return StreamNames.roomOf(nameOf(stream))
                 .map(room -> new HistoryState(
                         room,
                         JsonValueUtils.readLong(state, "messages", 0),

@@ -1,5 +1,7 @@
 package io.unibus.node.health;
 
+import io.unibus.node.history.QueueAllowance;
+import io.unibus.protocol.internal.queue.QueueSizes;
 import io.unibus.bootstrap.PeerId;
 import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.StreamReport;
@@ -41,6 +43,13 @@ public record HistoryState(
                 wanted,
                 group.leader(),
                 group.replicas());
+    }
+
+    /** Returns the state of the queue with this log: the size of both streams, and the replicas of the one that is worse off. */
+    HistoryState withSecondStream(HistoryState second) {
+        boolean isSecondWorse = second.tolerance() < tolerance() || (isWhole() && !second.isWhole());
+        HistoryState worse = isSecondWorse ? second : this;
+        return new HistoryState(room, messages, bytes + second.bytes, new QueueAllowance(new QueueSizes(maxBytes)).totalBytes(), wanted, worse.leader, worse.replicas);
     }
 
     /** Returns the state of this history once none of its servers answers. */

@@ -1,5 +1,6 @@
 package io.unibus.node.health;
 
+import io.unibus.node.history.StreamNames;
 import static io.unibus.node.health.Sentences.byNumber;
 
 import io.unibus.bootstrap.health.ReplicaGroup;
@@ -50,11 +51,11 @@ public record StopVerdict(String node, List<String> reasons) {
     private static List<String> aboutHistories(ReplicaSurvey histories, String node) {
         Map<String, List<String>> alike = new TreeMap<>();
         new TreeMap<>(histories.streams())
-                .forEach((stream, group) -> BusSubjects.roomOfHistory(stream)
+                .forEach((stream, group) -> StreamNames.roomOf(stream)
                         .ifPresent(room ->
                                 obstacle(Optional.of(group), node).ifPresent(why -> add(alike, why, room.toString()))));
         return alike.entrySet().stream()
-                .map(entry -> reason(histories(entry.getValue()), entry.getKey()))
+                .map(entry -> reason(histories(entry.getValue().stream().distinct().toList()), entry.getKey()))
                 .toList();
     }
 

@@ -1,5 +1,8 @@
 package io.unibus.node.history;
 
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.List;
 
 /**
@@ -22,5 +25,11 @@ public record FramePage(List<HistoryRecord> frames, long through) {
     /** Returns the positions that it does not cover. */
     List<Long> rest(List<Long> positions) {
         return positions.stream().filter(position -> position > through).toList();
+    }
+
+    /** Returns the first of the positions that it covers without having the frame. */
+    Optional<Long> firstGone(List<Long> positions) {
+        Set<Long> present = frames.stream().map(HistoryRecord::sequence).collect(Collectors.toSet());
+        return positions.stream().filter(position -> position <= through && !present.contains(position)).findFirst();
     }
 }

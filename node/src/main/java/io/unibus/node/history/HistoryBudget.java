@@ -82,7 +82,7 @@ final class HistoryBudget {
     /** Returns the size that a room counts as; zero without a history. A queue counts with all that both its streams can hold. */
     long size(RoomPolicy policy) {
         return policy.history()
-                .map(limits -> policy.isQueue() ? QueueSpace.of(limits).totalBytes() : limits.maxBytes())
+                .map(limits -> policy.isQueue() ? QueueAllowance.of(limits).totalBytes() : limits.maxBytes())
                 .map(bytes -> replicas.getAsInt() == 1 ? bytes : Math.max(bytes, LEAST_IN_CLUSTER))
                 .orElse(0L);
     }

@@ -1,5 +1,9 @@
 package io.unibus.node.history;
 
+import java.nio.file.Path;
+import java.io.Reader;
+import java.util.OptionalLong;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
@@ -19,12 +23,13 @@ import java.util.Set;
 
 /**
  * The histories of a bus, each up to the message that was its last when the export began. Peers may go on sending. Every
- * method throws {@link StoreUnavailableException} when the servers do not answer.
+ * method throws {@link StoreUnavailableException} when the servers do not answer. Closed by whoever began it.
  */
-public final class HistoryExport {
+public final class HistoryExport implements AutoCloseable {
     private final TransferStreams streams;
     private final Map<RoomId, HistoryRange> ranges = new HashMap<>();
     private final Map<RoomId, HistoryFailure> failures = new HashMap<>();
+private final Map<RoomId, QueueCopy> queues = new HashMap<>();
 
     private HistoryExport(TransferStreams streams) {
         this.streams = streams;
@@ -35,18 +40,47 @@ public final class HistoryExport {
      * A stream that does not answer is an error only when its history is asked for.
      *
      * @param account leads to the account {@code HISTORY}
+     * @param scratch the directory for temporary copies of the queues; empty if messages are only counted
      */
-    public static HistoryExport begin(ConnectionSource account) {
-        return begin(account, TransferStreams.PATIENCE);
+    public static HistoryExport begin(ConnectionSource account, Optional<Path> scratch) {
+        return begin(account, scratch, TransferStreams.PATIENCE);
     }
 
-    static HistoryExport begin(ConnectionSource account, Duration patience) {
+    static HistoryExport begin(ConnectionSource account, Optional<Path> scratch, Duration patience) {
         HistoryExport export = new HistoryExport(new TransferStreams(account, HistorySubjects.DIRECT, patience));
         // One by one: the list of all streams silently leaves out those without a leader.
-        for (String name : export.streams.names()) {
-            BusSubjects.roomOfHistory(name).ifPresent(export::fixEnd);
+        Set<String> names = export.streams.names();
+        try {
+            names.forEach(name -> BusSubjects.roomOfHistory(name).ifPresent(export::fixEnd));
+            scratch.ifPresent(directory -> names.forEach(name -> StreamNames.queueOf(name).ifPresent(room -> export.copyQueue(room, directory))));
+        } catch (RuntimeException e) {
+            export.close();
+            throw e;
         }
         return export;
+    }
+
+    private void copyQueue(RoomId room, Path directory) {
+        try {
+            if (ranges.remove(room) != null) {
+                QueueCopy copy = streams.copyQueue(room, directory);
+                queues.put(room, copy);
+                ranges.put(room, copy.range());
+                copy.flaw().ifPresent(flaw -> failures.put(room, new HistoryFailure(room, flaw)));
+            } else if (!failures.containsKey(room) && streams.catalog(room).newest() > 0) {
+                failures.put(room, new HistoryFailure(room, "the queue has no log"));
+            }
+        } catch (StoreUnavailableException e) {
+            failures.put(room, streams.confine(room, e));
+        }
+    }
+
+    private void failQueuesWithoutCopy(Map<RoomId, RoomPolicy> rooms) {
+        rooms.forEach((room, policy) -> {
+            if (policy.isQueue() && !queues.containsKey(room) && ranges.remove(room) != null) {
+                failures.put(room, new HistoryFailure(room, "the stream with the queue's checkpoints is missing"));
+            }
+        });
     }
 
     private void fixEnd(RoomId room) {
@@ -58,13 +92,14 @@ public final class HistoryExport {
         }
     }
 
-    /** Returns whether {@link #allOf} succeeds for the given rooms. */
-    public boolean canRead(Set<RoomId> rooms) {
-        return failures.keySet().stream().noneMatch(rooms::contains);
+    /** Returns the number of messages in the histories of the given rooms; empty if one cannot be read. */
+    public OptionalLong count(Map<RoomId, RoomPolicy> rooms) {
+        return failures.keySet().stream().anyMatch(rooms::containsKey) ? OptionalLong.empty() : OptionalLong.of(new Source(rooms, this::messagesOf).count());
     }
 
     /** Returns the histories of the given rooms, without those that had no stream. Fails if one cannot be read. */
-    public HistorySource allOf(Map<RoomId, HistoryPolicy> rooms) {
+    public HistorySource allOf(Map<RoomId, RoomPolicy> rooms) {
+failQueuesWithoutCopy(rooms);
         failures.forEach((room, failure) -> {
             if (rooms.containsKey(room)) {
                 throw TransferStreams.errorOf(failure);
@@ -74,16 +109,20 @@ public final class HistoryExport {
     }
 
     /** Returns the histories of the given rooms as far as they can be read. The others are its failures. */
-    public HistorySource readableOf(Map<RoomId, HistoryPolicy> rooms) {
+    public HistorySource readableOf(Map<RoomId, RoomPolicy> rooms) {
+failQueuesWithoutCopy(rooms);
         return new Source(rooms, this::messagesUntilFailure);
     }
 
     private HistorySource.Messages messagesOf(SnapshotHistory history) {
-        return streams.messages(history.room(), history.last());
+        return history.isQueue() ? Objects.requireNonNull(queues.get(history.room())).read() : streams.messages(history.room(), history.last());
     }
 
     private HistorySource.Messages messagesUntilFailure(SnapshotHistory history) {
         HistorySource.Messages messages = messagesOf(history);
+if (history.isQueue()) {
+return messages;
+}
         return () -> {
             try {
                 return messages.next();
@@ -98,18 +137,23 @@ public final class HistoryExport {
         return Objects.requireNonNull(ranges.get(room));
     }
 
+    @Override
+    public void close() {
+        queues.values().forEach(QueueCopy::close);
+    }
+
     private final class Source implements HistorySource {
         private final Set<RoomId> rooms;
         private final Reader reader;
         private final List<SnapshotHistory> histories;
         private final long count;
 
-        Source(Map<RoomId, HistoryPolicy> policies, Reader reader) {
+        Source(Map<RoomId, RoomPolicy> policies, Reader reader) {
             this.rooms = policies.keySet();
             this.reader = reader;
             this.histories = policies.entrySet().stream()
                     .filter(room -> ranges.containsKey(room.getKey()))
-                    .map(room -> new SnapshotHistory(
+                    .map(room -> SnapshotHistory.of(
                             room.getKey(), room.getValue(), range(room.getKey()).last()))
                     .sorted(Comparator.comparing(history -> history.room().value()))
                     .toList();

@@ -1,5 +1,7 @@
 package io.unibus.node.history;
 
+import io.unibus.store.snapshot.SnapshotMessage;
+import io.unibus.store.snapshot.QueueEntry;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.protocol.RoomId;
@@ -111,7 +113,7 @@ public final class HistoryImport {
             }
             List<SnapshotHistory> written = write(source, lacking);
             forEach(source, written, ProgressListener.Step.VERIFY_HISTORIES, this::verify);
-            written.forEach(history -> attempt(history.room(), () -> streams.awaitReplicas(history.room())));
+            written.forEach(history -> attempt(history.room(), () -> streams.awaitReplicas(history)));
             lacking = written.size() == lacking.size() ? List.of() : plan(source);
         }
         return counts(source);
@@ -190,7 +192,13 @@ public final class HistoryImport {
         if (earlier != null && earlier.last() == last) {
             return last < history.last() ? Verdict.LACKING : Verdict.PRESENT;
         }
-        if (last != history.last() && (stream.wasNeverWritten() || (stream.isEmpty() && last < history.last()))) {
+        // A queue has jobs outside its log, so a log that was trimmed to its end is not free to be replaced.
+        boolean isTrimmed = history.isQueue() && stream.range().first() > 1 && !target.isUnfinishedMigration();
+        if (isTrimmed && streams.catalog(history.room()).base() < stream.range().first() - 1) {
+            return Verdict.CONFLICT;
+        }
+        boolean isReplaceable = isTrimmed ? stream.wasNeverWritten() && last < history.last() : stream.wasNeverWritten() || (stream.isEmpty() && last < history.last());
+if (last != history.last() && isReplaceable) {
             return Verdict.LACKING;
         }
         HistoryComparison comparison = compare(history.room(), messages, last);
@@ -283,12 +291,21 @@ public final class HistoryImport {
         try (HistorySource.Reader reader = source.open()) {
             for (SnapshotHistory history : histories) {
                 HistorySource.Messages messages = reader.messagesOf(history);
-                HistorySource.Messages counted = () -> {
-                    progress.at(step, done[0], source.count());
-                    var message = messages.next();
-                    done[0] += message.isPresent() ? 1 : 0;
-                    return message;
-                };
+HistorySource.Messages counted = new HistorySource.Messages() {
+    @Override
+    public Optional<QueueEntry> nextEntry() {
+        progress.at(step, done[0], source.count());
+        return messages.nextEntry();
+    }
+
+    @Override
+    public Optional<SnapshotMessage> next() {
+        progress.at(step, done[0], source.count());
+        var message = messages.next();
+        done[0] += message.isPresent() ? 1 : 0;
+        return message;
+    }
+};
                 attempt(history.room(), () -> action.accept(history, counted));
             }
         }

@@ -63,7 +63,7 @@ final class JetStreamQueue implements QueueStream {
         return "_Q." + room.value() + ".";
     }
 
-    /** Returns the configuration of the second stream. It has no limit, which could block its catalog: see {@link QueueSpace}. */
+    /** Returns the configuration of the second stream. It has no limit, which could block its catalog: see {@link QueueAllowance}. */
     static StreamConfiguration configuration(RoomId room, int replicas) {
         return StreamConfiguration.builder()
                 .name(StreamNames.ofQueue(room))

@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * servers do not answer in time.
  */
 public final class QueueAccess {
-    private final QueueSpace space;
+    private final QueueAllowance space;
     private final QueueStream stream;
     private final QueueFrames frames;
     private final InstantSource clock;
@@ -43,7 +43,7 @@ public final class QueueAccess {
 
     /** @param pageEnd after which no further frames are added to a page */
     QueueAccess(
-            QueueSpace space,
+            QueueAllowance space,
             QueueStream stream,
             QueueFrames frames,
             InstantSource clock,
@@ -60,15 +60,24 @@ public final class QueueAccess {
     /** Returns the checkpoints after which the log has every frame, by ascending position. */
     public List<StoredCheckpoint> checkpoints() {
         QueueCatalog catalog = stream.catalog();
-        if (stream.log().range().last() < catalog.newest()) {
-            throw new HistoryUnavailableException("the log of a queue ends before its newest checkpoint");
-        }
+requireLog(catalog);
         return catalog.checkpoints().stream().map(Checkpoint::name).toList();
     }
 
     /** @param positions ascending, and at least one */
     public FramePage frames(List<Long> positions) {
-        return frames.read(positions, pageEnd);
+        FramePage page = frames.read(positions, pageEnd);
+        if (page.firstGone(positions).isPresent()) {
+            requireLog(stream.catalog());
+        }
+        return page;
+    }
+
+    /** Refuses a queue whose import is not complete. */
+    private void requireLog(QueueCatalog catalog) {
+        if (stream.log().range().last() < catalog.newest()) {
+            throw new HistoryUnavailableException("the log of a queue ends before its newest checkpoint");
+        }
     }
 
     public Outcome<Part> read(StoredCheckpoint name, int part) {

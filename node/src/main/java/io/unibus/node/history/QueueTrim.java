@@ -28,13 +28,13 @@ final class QueueTrim {
     private static final Logger log = LoggerFactory.getLogger(QueueTrim.class);
 
     /** Ends a pass, so that other queues get their turn. */
-    private static final int MOST_STEPS = 2 * QueueSpace.MOST_CHECKPOINTS;
+    private static final int MOST_STEPS = 2 * QueueAllowance.MOST_CHECKPOINTS;
 
     private static final int MOST_FILTERS = 1_024;
 
     private final RoomId room;
     private final Duration maxAge;
-    private final QueueSpace space;
+    private final QueueAllowance space;
     private final QueueStream stream;
     private final QueueFrames frames;
     private final InstantSource clock;
@@ -51,7 +51,7 @@ final class QueueTrim {
     QueueTrim(RoomId room, HistoryPolicy policy, QueueStream stream, QueueFrames frames, InstantSource clock) {
         this.room = room;
         this.maxAge = policy.maxAge();
-        this.space = QueueSpace.of(policy);
+        this.space = QueueAllowance.of(policy);
         this.stream = stream;
         this.frames = frames;
         this.clock = clock;

@@ -40,7 +40,7 @@ final class RoomQueues implements AutoCloseable {
     QueueAccess open(Room room) {
         QueueStream stream = streams.queue(room.roomId(), Deadline.in(opTimeout, nanoTime)::left);
         return new QueueAccess(
-                QueueSpace.of(room.policy().history().orElseThrow()),
+                QueueAllowance.of(room.policy().history().orElseThrow()),
                 stream,
                 framesOf(room, stream, opTimeout.dividedBy(2)),
                 clock,

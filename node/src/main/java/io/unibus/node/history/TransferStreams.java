@@ -1,5 +1,6 @@
 package io.unibus.node.history;
 
+import java.nio.file.Path;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ClusterInfo;
@@ -34,6 +35,7 @@ final class TransferStreams {
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
     private static final long PAUSE_MILLIS = 50;
     private static final int STREAM_NOT_FOUND = 10059;
+private static final String TOO_FEW_SERVERS = "too few servers run, or have enough disk space for it";
 
     private final ConnectionSource account;
     private final JetStreamHistory streams;
@@ -113,13 +115,17 @@ final class TransferStreams {
     }
 
     private Optional<State> state(RoomId room, long deadline) {
+        return state(room, BusSubjects.historyStream(room), deadline);
+    }
+
+    private Optional<State> state(RoomId room, String stream, long deadline) {
         while (true) {
             try {
                 StreamInfo info = account.connection()
                         .jetStreamManagement(JetStreamOptions.builder()
                                 .requestTimeout(ATTEMPT)
                                 .build())
-                        .getStreamInfo(BusSubjects.historyStream(room));
+                        .getStreamInfo(stream);
                 ClusterInfo cluster = info.getClusterInfo();
                 if (cluster == null || cluster.getLeader() != null) {
                     return Optional.of(stateOf(info));
@@ -148,11 +154,18 @@ final class TransferStreams {
     }
 
     /** Waits until the replicas that are online have all messages of a room, for as long as they make progress. */
-    void awaitReplicas(RoomId room) {
+    void awaitReplicas(SnapshotHistory history) {
+        awaitReplicas(history.room(), BusSubjects.historyStream(history.room()));
+        if (history.isQueue()) {
+            awaitReplicas(history.room(), StreamNames.ofQueue(history.room()));
+        }
+    }
+
+    private void awaitReplicas(RoomId room, String stream) {
         long deadline = deadline();
         long leastLag = Long.MAX_VALUE;
         while (true) {
-            List<Replica> behind = state(room).map(State::behind).orElse(List.of());
+            List<Replica> behind = state(room, stream, deadline()).map(State::behind).orElse(List.of());
             if (behind.isEmpty()) {
                 return;
             }
@@ -209,6 +222,36 @@ final class TransferStreams {
         }
     }
 
+    QueueStream queue(RoomId room) {
+        return streams.queue(room, () -> patience);
+    }
+
+    QueueFrames frames(RoomId room) {
+        return new QueueFrames(room, queue(room), streams, reader);
+    }
+
+    /** Copies a queue to a temporary file in a directory. The caller closes the result. */
+    QueueCopy copyQueue(RoomId room, Path directory) {
+        return explaining(failureOf(room), () -> QueueCopy.take(room, this, directory));
+    }
+
+    /** Returns the catalog of a queue; an empty one if it has no second stream. */
+    QueueCatalog catalog(RoomId room) {
+        return names().contains(StreamNames.ofQueue(room)) ? explaining(failureOf(room), queue(room)::catalog) : QueueCatalog.EMPTY;
+    }
+
+    /** Replaces the second stream of a queue. Returns false if there are too few servers. */
+    private boolean restoreEntries(RoomId room, HistorySource.Messages source, int replicas) {
+        streams.delete(StreamNames.ofQueue(room), patience);
+        for (int count = replicas; count > replicas / 2; count--) {
+            if (streams.createQueue(room, count, patience) == HistoryStreams.Creation.EXISTS) {
+                QueueRestore.write(source, queue(room));
+                return true;
+            }
+        }
+        return false;
+    }
+
     void delete(RoomId room) {
         explaining(failureOf(room), () -> {
             streams.delete(BusSubjects.historyStream(room), patience);
@@ -223,6 +266,9 @@ final class TransferStreams {
      * @return false if the room has a stream already; one message was read then
      */
     boolean restore(SnapshotHistory history, HistorySource.Messages all, int replicas) {
+if (history.isQueue() && !explaining(failureOf(history.room()), () -> restoreEntries(history.room(), all, replicas))) {
+    throw unavailable(failureOf(history.room()), TOO_FEW_SERVERS);
+}
         HistorySource.Messages messages = () -> nextRestorable(all);
         Optional<SnapshotMessage> head = messages.next();
         long first = head.map(SnapshotMessage::position).orElse(history.last() + 1);
@@ -230,7 +276,7 @@ final class TransferStreams {
         for (int count = replicas; count > replicas / 2; count--) {
             StreamRestore restore = new StreamRestore(
                     account.connection(),
-                    JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count),
+                    history.isQueue() ? JetStreamHistory.logConfiguration(subjects, history.room(), history.policy(), first, count) : JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count),
                     patience);
             StreamRestore.Outcome outcome =
                     explaining(failureOf(history.room()), () -> restore.run(history, head, messages));
@@ -238,7 +284,7 @@ final class TransferStreams {
                 return outcome == StreamRestore.Outcome.RESTORED;
             }
         }
-        throw unavailable(failureOf(history.room()), "too few servers run, or have enough disk space for it");
+        throw unavailable(failureOf(history.room()), TOO_FEW_SERVERS);
     }
 
     private static Optional<SnapshotMessage> nextRestorable(HistorySource.Messages messages) {

@@ -1,5 +1,8 @@
 package io.unibus.node.overview;
 
+import io.nats.client.JetStreamManagement;
+import io.unibus.node.history.StreamNames;
+import io.nats.client.api.DiscardPolicy;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.StreamInfo;
@@ -53,15 +56,15 @@ public final class UsageReader {
      */
     public Optional<HistoryUsage> present(RoomId room) {
         try {
-            StreamInfo stream = bus.child()
-                    .historyConnection()
-                    .jetStreamManagement(BRIEFLY)
-                    .getStreamInfo(BusSubjects.historyStream(room));
+JetStreamManagement streams = bus.child().historyConnection().jetStreamManagement(BRIEFLY);
+StreamInfo stream = streams.getStreamInfo(BusSubjects.historyStream(room));
+boolean isQueue = stream.getConfiguration().getDiscardPolicy() == DiscardPolicy.New;
+long keptBytes = isQueue ? streams.getStreamInfo(StreamNames.ofQueue(room)).getStreamState().getByteCount() : 0;
             StreamState state = stream.getStreamState();
             HistoryUsage known = recent(room).orElseGet(() -> reportedBy(stream));
             return Optional.of(new HistoryUsage(
                     state.getMsgCount(),
-                    state.getByteCount(),
+                    state.getByteCount() + keptBytes,
                     known.replicas(),
                     known.currentReplicas(),
                     known.leader()));

@@ -1,5 +1,7 @@
 package io.unibus.node.snapshot;
 
+import java.nio.file.Path;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.history.HistoryExport;
 import io.unibus.protocol.HistoryPolicy;
@@ -23,12 +25,15 @@ public final class HistorySnapshot implements AutoCloseable {
 
     private HistorySnapshot() {}
 
-    /** @param opening returns empty where there are no histories */
-    public static HistorySnapshot take(Supplier<Optional<HistoryAccount>> opening) {
+    /**
+     * @param scratch the directory for temporary copies of the queues; empty if messages are only counted
+     * @param opening returns empty where there are no histories
+     */
+    public static HistorySnapshot take(Optional<Path> scratch, Supplier<Optional<HistoryAccount>> opening) {
         HistorySnapshot snapshot = new HistorySnapshot();
         try {
             snapshot.account = opening.get();
-            snapshot.export = snapshot.account.map(HistoryExport::begin);
+            snapshot.export = snapshot.account.map(opened -> HistoryExport.begin(opened, scratch));
         } catch (FatalException | StoreException e) {
             snapshot.failure = Optional.of(e);
         }
@@ -36,7 +41,7 @@ public final class HistorySnapshot implements AutoCloseable {
     }
 
     /** Returns the histories of the given rooms, as far as there were any and they can be read. */
-    public HistorySource of(Map<RoomId, HistoryPolicy> rooms) {
+    public HistorySource of(Map<RoomId, RoomPolicy> rooms) {
         if (!rooms.isEmpty() && failure.isPresent()) {
             throw failure.get();
         }
@@ -44,16 +49,13 @@ public final class HistorySnapshot implements AutoCloseable {
     }
 
     /** Returns the number of messages in the histories of the given rooms; empty if that is unknown. */
-    public OptionalLong count(Map<RoomId, HistoryPolicy> rooms) {
-        return rooms.isEmpty()
-                        || export.filter(histories -> histories.canRead(rooms.keySet()))
-                                .isPresent()
-                ? OptionalLong.of(of(rooms).count())
-                : OptionalLong.empty();
+    public OptionalLong count(Map<RoomId, RoomPolicy> rooms) {
+return rooms.isEmpty() ? OptionalLong.of(0) : export.map(histories -> histories.count(rooms)).orElse(OptionalLong.empty());
     }
 
     @Override
     public void close() {
-        account.ifPresent(HistoryAccount::close);
+export.ifPresent(HistoryExport::close);
+account.ifPresent(HistoryAccount::close);
     }
 }

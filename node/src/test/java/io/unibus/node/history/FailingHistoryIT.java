@@ -112,12 +112,12 @@ final class FailingHistoryIT {
         JetStreamManagement streams = account.connection().jetStreamManagement();
         StreamConfiguration stream =
                 streams.getStreamInfo(BusSubjects.historyStream(failing)).getConfiguration();
-        HistoryExport export = HistoryExport.begin(account, Duration.ofSeconds(3));
+        HistoryExport export = HistoryExport.begin(account, Optional.of(directory), Duration.ofSeconds(3));
         streams.updateStream(
                 StreamConfiguration.builder(stream).allowDirect(false).build());
 
         try (SnapshotSource records = SnapshotStores.ofDatabase(directory.resolve("old/unibus.db"))) {
-            Map<RoomId, HistoryPolicy> rooms = SnapshotHistory.policiesIn(records);
+            Map<RoomId, RoomPolicy> rooms = SnapshotHistory.policiesIn(records);
             SnapshotFile.write(
                     directory.resolve("partial"),
                     SnapshotFile.Coding.PLAIN,

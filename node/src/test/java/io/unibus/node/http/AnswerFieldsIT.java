@@ -1,5 +1,6 @@
 package io.unibus.node.http;
 
+import io.unibus.client.job.JobRequest;
 import static io.unibus.node.http.Peers.ADMIN;
 import static io.unibus.node.http.Peers.identityOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -83,6 +84,7 @@ final class AnswerFieldsIT {
 
     private static HttpClient http;
     private static RoomId withHistory;
+private static RoomId withJob;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -120,6 +122,8 @@ final class AnswerFieldsIT {
                 .connect();
         withHistory = client.createRoom(Optional.empty(), POLICY).id();
         client.room(withHistory).publish("hello").join();
+withJob = client.createRoom(Optional.empty(), POLICY.withQueue(POLICY.history().orElseThrow())).id();
+client.room(withJob).jobs().submit(JobRequest.to("work").text("hello"));
     }
 
     @AfterAll
@@ -137,7 +141,8 @@ final class AnswerFieldsIT {
         Tour tour = new Tour(level);
         Endpoint guest = Peers.endpoint(30 + level.number());
         tour.rooms(guest);
-        tour.invitations();
+        tour.queueStorage();
+tour.invitations();
         tour.operations();
         Set<String> expected = DESCRIPTION.answerFields(level.number());
         expected.remove("GET /status: cluster.meta_leader"); // released, and only in a cluster of several servers
@@ -243,6 +248,13 @@ final class AnswerFieldsIT {
             call(200, "POST /users/{endpoint}/revoke", "", guest);
             call(200, "GET /users/{endpoint}", "", guest);
             call(200, "GET /users", "");
+        }
+
+        void queueStorage() {
+            call(200, "GET /rooms/{room}/checkpoints", "", withJob);
+            call(400, "POST /rooms/{room}/checkpoints", "", withJob);
+            call(404, "GET /rooms/{room}/checkpoints/{checkpoint}", "", withJob, "1-" + "5a".repeat(32) + "-" + ADMIN);
+            call(200, "GET /rooms/{room}/frames?positions=1", "", withJob);
         }
 
         void invitations() {

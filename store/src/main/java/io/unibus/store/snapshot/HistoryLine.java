@@ -13,6 +13,8 @@ import java.util.function.Consumer;
  */
 enum HistoryLine {
     HISTORY("history"),
+    /** Stands between the history of a queue and its messages. */
+    ENTRY("queue_entry"),
     MESSAGE("message"),
     FAILURE("incomplete_history"),
     MANIFEST("history_manifest");

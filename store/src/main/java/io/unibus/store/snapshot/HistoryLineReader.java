@@ -1,5 +1,7 @@
 package io.unibus.store.snapshot;
 
+import java.util.function.Supplier;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
@@ -23,8 +25,6 @@ final class HistoryLineReader implements HistorySource.Reader {
     /** The line that was read last; empty before the first. */
     private byte[] line = {};
 
-    /** True if that line comes after the messages of the current history. */
-    private boolean isAtEnd;
 
     HistoryLineReader(SnapshotReader file) {
         this.file = file;
@@ -41,7 +41,7 @@ final class HistoryLineReader implements HistorySource.Reader {
      *
      * @param policies those of the rooms in the file that have a history
      */
-    Contents verify(Map<RoomId, HistoryPolicy> policies, ProgressListener progress) {
+    Contents verify(Map<RoomId, RoomPolicy> policies, ProgressListener progress) {
         return file.locating(() -> {
             List<SnapshotHistory> histories = new ArrayList<>();
             long messages = 0;
@@ -51,8 +51,12 @@ final class HistoryLineReader implements HistorySource.Reader {
                 SnapshotHistory history = history(policies);
                 requireOrder(histories, history);
                 histories.add(history);
-                long position = 0;
-                for (advance(); HistoryLine.of(line) == HistoryLine.MESSAGE; advance()) {
+                for (advance(); history.isQueue() && HistoryLine.of(line) == HistoryLine.ENTRY; advance()) {
+    var unused = entry();
+    progress.at(ProgressListener.Step.CHECK_HISTORIES, messages, 0);
+}
+long position = 0;
+for (; HistoryLine.of(line) == HistoryLine.MESSAGE; advance()) {
                     SnapshotMessage message = message();
                     position = requireOrder(position, message, history);
                     oversized += message.isOversized() ? 1 : 0;
@@ -82,8 +86,8 @@ final class HistoryLineReader implements HistorySource.Reader {
             while (line.length == 0 || !isStartOf(history)) {
                 line = file.nextHistoryLine();
             }
-            isAtEnd = false;
-            return () -> file.locating(this::nextMessage);
+line = file.nextHistoryLine();
+return new Lines();
         });
     }
 
@@ -95,12 +99,35 @@ final class HistoryLineReader implements HistorySource.Reader {
                         .equals(history.room().value());
     }
 
-    private Optional<SnapshotMessage> nextMessage() throws IOException {
-        if (!isAtEnd) {
-            line = file.nextHistoryLine();
-            isAtEnd = HistoryLine.of(line) != HistoryLine.MESSAGE;
+    /** The rest of the current history, from {@link #line} on. */
+    private final class Lines implements HistorySource.Messages {
+        @Override
+        public Optional<QueueEntry> nextEntry() {
+            return file.locating(() -> take(HistoryLine.ENTRY, HistoryLineReader.this::entry));
         }
-        return isAtEnd ? Optional.empty() : Optional.of(message());
+
+        @Override
+        public Optional<SnapshotMessage> next() {
+            return file.locating(() -> {
+                while (HistoryLine.of(line) == HistoryLine.ENTRY) {
+                    line = file.nextHistoryLine();
+                }
+                return take(HistoryLine.MESSAGE, HistoryLineReader.this::message);
+            });
+        }
+
+        private <T> Optional<T> take(HistoryLine kind, Supplier<T> parser) throws IOException {
+            if (HistoryLine.of(line) != kind) {
+                return Optional.empty();
+            }
+            T value = parser.get();
+            line = file.nextHistoryLine();
+            return Optional.of(value);
+        }
+    }
+
+    private QueueEntry entry() {
+        return QueueEntry.fromJson(HistoryLine.ENTRY.fieldsOf(line));
     }
 
     private void advance() throws IOException {
@@ -113,19 +140,19 @@ final class HistoryLineReader implements HistorySource.Reader {
         return SnapshotMessage.fromJson(HistoryLine.MESSAGE.fieldsOf(line));
     }
 
-    private SnapshotHistory history(Map<RoomId, HistoryPolicy> policies) {
+    private SnapshotHistory history(Map<RoomId, RoomPolicy> policies) {
         JsonObject json = HistoryLine.HISTORY.fieldsOf(line);
         RoomId room = new RoomId(json.requiredString("room_id"));
         long last = json.requiredLong("last");
         json.refuseUnknownFields();
-        HistoryPolicy policy = policies.get(room);
+        RoomPolicy policy = policies.get(room);
         if (policy == null) {
             throw changed("the file has no room " + room + " with a history");
         }
         if (last < 0) {
             throw changed("the history of room " + room + " ends at position " + last);
         }
-        return new SnapshotHistory(room, policy, last);
+        return SnapshotHistory.of(room, policy, last);
     }
 
     private static void requireOrder(List<SnapshotHistory> before, SnapshotHistory next) {

@@ -55,5 +55,10 @@ public interface HistorySource {
     interface Messages {
         /** Returns the next message, or empty at the end. */
         Optional<SnapshotMessage> next();
+
+        /** Returns the next entry of a queue, or empty at their end. They come before the messages, and {@link #next} skips them. */
+        default Optional<QueueEntry> nextEntry() {
+            return Optional.empty();
+        }
     }
 }

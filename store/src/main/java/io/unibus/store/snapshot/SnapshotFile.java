@@ -1,5 +1,6 @@
 package io.unibus.store.snapshot;
 
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import java.io.BufferedOutputStream;
@@ -137,7 +138,7 @@ public final class SnapshotFile implements SnapshotSource {
     public static SnapshotFile open(Path path, Coding coding, ProgressListener progress) {
         try (SnapshotReader reader = reader(path, coding, SnapshotSection.USERS)) {
             long done = 0;
-            Map<RoomId, HistoryPolicy> policies = new HashMap<>();
+            Map<RoomId, RoomPolicy> policies = new HashMap<>();
             for (var record = reader.next(); record.isPresent(); record = reader.next()) {
                 if (record.get() instanceof SnapshotRecord.OfRoom room) {
                     SnapshotHistory.addPolicy(room, policies);

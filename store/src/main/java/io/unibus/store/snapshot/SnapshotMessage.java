@@ -79,7 +79,7 @@ public record SnapshotMessage(long position, Instant storedAt, Optional<String> 
         return message;
     }
 
-    private static byte[] decode(String text) {
+    static byte[] decode(String text) {
         try {
             return Base64.getUrlDecoder().decode(text);
         } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package io.unibus.node.cli.snapshot;
 
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.bus.ControlAccount;
@@ -124,20 +125,23 @@ final class BusMigration implements MessageMigration, AutoCloseable {
 
     private void transfer(
             SnapshotSource records, String verb, BiFunction<HistoryImport, HistorySource, HistoryImport.Counts> step) {
-        Map<RoomId, HistoryPolicy> rooms = SnapshotHistory.policiesIn(records);
+        Map<RoomId, RoomPolicy> rooms = SnapshotHistory.policiesIn(records);
         if (rooms.isEmpty()) {
             report = MessageReport.NONE;
         } else if (leavesHistories) {
-            try (HistorySnapshot left = HistorySnapshot.take(() -> node.map(HistoryAccount::beside))) {
+            try (HistorySnapshot left = HistorySnapshot.take(Optional.empty(), () -> node.map(HistoryAccount::beside))) {
                 report = MessageReport.left(rooms.size(), left.count(rooms));
             }
         } else {
             source = source.or(this::openSource);
-            HistorySource histories = source.map(
-                            account -> HistoryExport.begin(account).allOf(rooms))
-                    .orElse(HistorySource.NONE);
-            report = MessageReport.of(
-                    verb, rooms.size(), histories.histories().size(), step.apply(copying(), histories));
+Optional<Path> scratch = StoreChoice.dataDirOf(database);
+Optional<HistoryExport> export = source.map(account -> HistoryExport.begin(account, scratch));
+try {
+    HistorySource histories = export.map(begun -> begun.allOf(rooms)).orElse(HistorySource.NONE);
+    report = MessageReport.of(verb, rooms.size(), histories.histories().size(), step.apply(copying(), histories));
+} finally {
+    export.ifPresent(HistoryExport::close);
+}
         }
     }
 

@@ -1,5 +1,7 @@
 package io.unibus.node.cli.snapshot;
 
+import java.util.Optional;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.node.history.HistoryImport;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.protocol.HistoryPolicy;
@@ -21,7 +23,7 @@ record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption optio
 
     /** Writes the file. If it has histories and is not encrypted for another, reads it again and compares. */
     Written write(SnapshotSource records, HistorySnapshot messages) {
-        Map<RoomId, HistoryPolicy> rooms = SnapshotHistory.policiesIn(records);
+        Map<RoomId, RoomPolicy> rooms = SnapshotHistory.policiesIn(records);
         HistorySource histories = option.isLeftOut() ? HistorySource.NONE : messages.of(rooms);
         SnapshotSummary summary = SnapshotFile.write(file, coding, records, histories, progress);
         if (coding.equals(SnapshotFile.Coding.PLAIN) && !histories.histories().isEmpty()) {
@@ -46,5 +48,10 @@ record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption optio
                 throw new SnapshotException(file + " is not what was written: delete it, and take the snapshot again");
             }
         }
+    }
+
+    /** Returns the directory for temporary copies of queues; empty if they are left out. */
+    Optional<Path> scratch() {
+        return option.isLeftOut() ? Optional.empty() : Optional.ofNullable(file.toAbsolutePath().getParent());
     }
 }

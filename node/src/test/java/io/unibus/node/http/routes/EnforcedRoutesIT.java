@@ -286,7 +286,8 @@ final class EnforcedRoutesIT {
                         .replace("{room}", room)
                         .replace("{endpoint}", endpoint)
                         .replace("{invitation}", key.id().value())
-                        .replace("{file}", "main.js")
+                        .replace("{checkpoint}", "1-" + "5a".repeat(32) + "-" + endpoint)
+.replace("{file}", "main.js")
                         .replace("{node}", "n3"),
                 body);
         request.host = NAME;

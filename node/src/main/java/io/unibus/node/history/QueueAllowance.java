@@ -13,18 +13,19 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The space that a queue may take on a node, and what is dropped to stay within it. An upload is never refused for space. */
-record QueueSpace(QueueSizes sizes) {
+public record QueueAllowance(QueueSizes sizes) {
     static final int MOST_CHECKPOINTS = 32;
     static final int MOST_UPLOADS = 32;
 
     /** The base and the newest two. */
     private static final int PROTECTED_POSITIONS = 3;
 
-    static QueueSpace of(HistoryPolicy policy) {
-        return new QueueSpace(QueueSizes.of(policy));
+    static QueueAllowance of(HistoryPolicy policy) {
+        return new QueueAllowance(QueueSizes.of(policy));
     }
 
-    long totalBytes() {
+    /** Returns the most that both streams hold together. */
+    public long totalBytes() {
         return sizes.logBytes() + keptFrameBytes() + partBytes();
     }
 

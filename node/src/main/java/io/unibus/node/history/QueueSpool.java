@@ -1,0 +1,130 @@
+package io.unibus.node.history;
+
+import io.unibus.store.snapshot.QueueEntry;
+import java.util.Optional;
+import java.nio.file.Files;
+import io.unibus.store.errors.StoreUnavailableException;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.Path;
+import io.unibus.store.snapshot.SnapshotMessage;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.nio.channels.FileChannel;
+import java.io.IOException;
+import io.unibus.store.snapshot.HistorySource;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.nio.channels.Channels;
+/**
+ * A temporary file with the entries and then the messages of one queue. It has no name, so not even a killed process leaves it behind.
+ * Used by one thread, which closes it.
+ */
+final class QueueSpool implements AutoCloseable {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private final FileChannel file;
+    private final DataOutputStream out;
+    private long entries;
+    private long messages;
+
+    private QueueSpool(FileChannel file) {
+        this.file = file;
+        this.out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));
+    }
+
+    /** Creates the file, unless this many bytes would take over half of the free space, which a node may need. */
+    static QueueSpool in(Path directory, long bytes) throws IOException {
+        if (Files.getFileStore(directory).getUsableSpace() < 2 * bytes) {
+            throw new IOException("it needs " + 2 * bytes + " free bytes");
+        }
+        return new QueueSpool(FileChannel.open(Files.createTempFile(directory, ".queue-", ""),
+                StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
+    }
+
+    void add(QueueEntry entry) throws IOException {
+        out.writeUTF(entry.key());
+        write(entry.data());
+        entries++;
+    }
+
+    void add(SnapshotMessage message) throws IOException {
+        out.writeLong(message.position());
+        out.writeLong(message.storedAt().toEpochMilli());
+        out.writeUTF(message.id().orElse(""));
+        write(message.data());
+        messages++;
+    }
+
+    private void write(byte[] data) throws IOException {
+        out.writeInt(data.length);
+        out.write(data);
+    }
+
+    void flush() throws IOException {
+        out.flush();
+    }
+
+    /** Reads all that was flushed, after one further entry. An earlier reading cannot go on. */
+    HistorySource.Messages readAfter(QueueEntry first) {
+        try {
+            return new Reading(first, new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES)));
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private final class Reading implements HistorySource.Messages {
+        private final QueueEntry first;
+        private final DataInputStream in;
+        private long entriesRead;
+        private long messagesRead;
+
+        Reading(QueueEntry first, DataInputStream in) {
+            this.first = first;
+            this.in = in;
+        }
+
+        @Override
+        public Optional<QueueEntry> nextEntry() {
+            if (entriesRead > entries) {
+                return Optional.empty();
+            }
+            try {
+                return Optional.of(entriesRead++ == 0 ? first : new QueueEntry(in.readUTF(), in.readNBytes(in.readInt())));
+            } catch (IOException e) {
+                throw unreadable(e);
+            }
+        }
+
+        @Override
+        public Optional<SnapshotMessage> next() {
+            while (entriesRead <= entries) {
+                var unused = nextEntry();
+            }
+            if (messagesRead++ >= messages) {
+                return Optional.empty();
+            }
+            try {
+                return Optional.of(new SnapshotMessage(in.readLong(), Instant.ofEpochMilli(in.readLong()),
+                        Optional.of(in.readUTF()).filter(id -> !id.isEmpty()), in.readNBytes(in.readInt())));
+            } catch (IOException e) {
+                throw unreadable(e);
+            }
+        }
+    }
+
+    private static StoreUnavailableException unreadable(IOException cause) {
+        return new StoreUnavailableException("the temporary copy of a queue cannot be read: " + cause, cause);
+    }
+
+    @Override
+    public void close() {
+        try {
+            file.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
