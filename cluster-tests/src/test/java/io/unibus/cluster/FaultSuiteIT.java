@@ -50,8 +50,27 @@ final class FaultSuiteIT {
                     "FaultSuiteIT: " + workload.history().operations().size() + " requests, " + peers.stopAndJudge());
             WriteGaps.of(workload).print(); // measured, not asserted
             assertThat(Judge.violations(workload)).isEmpty();
+            peers.judgeRestored(restoredCopyOf(cluster));
         }
         stage.assumeAllKinds();
+    }
+
+    private Cluster restoredCopyOf(Cluster cluster) {
+        Cluster restored = scenario.aCluster().withNodes(NODES).start();
+        snapshot("export", cluster);
+        snapshot("import", restored.awaitReady());
+        return restored;
+    }
+
+    private void snapshot(String verb, Cluster cluster) {
+        Unibus.Result result = cluster.on(
+                cluster.node(1),
+                "snapshot",
+                verb,
+                scenario.directory("backup.unibus").toString(),
+                "--data-dir",
+                cluster.node(1).dataDirectory().toString());
+        assertThat(result.exitCode()).as(result.output() + result.errors()).isZero();
     }
 
     private void strike(FaultKind kind, Workload workload, PeerWorkload peers) {

@@ -14,4 +14,7 @@ interface PeerTraffic {
 
     /** Fails if a promise was broken, and returns the counts in words. The work has stopped, and the cluster is at rest. */
     String judge(UnibusClient latecomer);
+
+    /** Fails if a new cluster, restored from a snapshot that was taken after {@link #judge}, breaks a promise. */
+    default void judgeRestored(UnibusClient reader) {}
 }

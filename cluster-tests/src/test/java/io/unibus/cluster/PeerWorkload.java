@@ -64,6 +64,7 @@ final class PeerWorkload implements AutoCloseable {
         kinds.add(MessageTraffic.in(sharedRoom(KEPT)));
         kinds.add(CallTraffic.in(sharedRoom(RoomPolicy.DEFAULT)));
         kinds.add(JobTraffic.in(sharedRoom(KEPT)));
+        kinds.add(QueueTraffic.in(sharedRoom(QueueTraffic.POLICY)));
         for (PeerTraffic kind : kinds) {
             IntStream.range(0, clients.size()).forEach(peer -> beginWork(kind, peer));
         }
@@ -133,6 +134,13 @@ final class PeerWorkload implements AutoCloseable {
         workers.awaitEnd(LIMIT);
         try (UnibusClient latecomer = client(cluster.node(cluster.size()), 0).connect()) {
             return kinds.stream().map(kind -> kind.judge(latecomer)).collect(Collectors.joining(", "));
+        }
+    }
+
+    /** Fails if a cluster that was restored from a snapshot after {@link #stopAndJudge} lacks something. */
+    void judgeRestored(Cluster restored) {
+        try (UnibusClient reader = client(restored.node(restored.size()), 0).connect()) {
+            kinds.forEach(kind -> kind.judgeRestored(reader));
         }
     }
 

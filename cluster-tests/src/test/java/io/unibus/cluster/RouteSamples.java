@@ -82,8 +82,9 @@ final class RouteSamples {
                 List.of("", "{" + signed.substring(1)),
                 "POST /rooms/{room}/rekey",
                 List.of("{\"epoch\":2," + keys + ",\"remove\":[\"GUEST\"]" + signed),
-"POST /rooms/{room}/checkpoints", List.of("{}"),
-"POST /invitations",
+                "POST /rooms/{room}/checkpoints",
+                List.of("{}"),
+                "POST /invitations",
                 List.of("{\"id\":\"" + INVITATION + "\",\"room_id\":\"" + sealed
                         + "\",\"handle\":\"new\",\"uses\":2,\"expires_at\":\""
                         + Instant.now().plus(Duration.ofDays(1)) + "\"}"),
@@ -138,7 +139,7 @@ final class RouteSamples {
                 .replace("{endpoint}", endpoint)
                 .replace("{invitation}", INVITATION)
                 .replace("{checkpoint}", "1-" + "5a".repeat(32) + "-" + endpoint)
-.replace("{file}", "main.js")
+                .replace("{file}", "main.js")
                 .replace("{node}", "n1");
         return new RequestText(
                 parts[0],

@@ -6,7 +6,7 @@ import io.unibus.embeddednats.OneWayLink;
 import io.unibus.embeddednats.Secret;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.login.AuthRequest;
-import io.unibus.node.history.HistorySubjects;
+import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.protocol.BusSubjects;
 import java.util.List;
 import java.util.OptionalInt;

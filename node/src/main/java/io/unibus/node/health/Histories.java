@@ -1,15 +1,15 @@
 package io.unibus.node.health;
 
-import java.util.HashMap;
-import io.unibus.node.history.StreamNames;
-import io.unibus.protocol.BusSubjects;
 import io.unibus.bootstrap.health.ClusterState;
+import io.unibus.node.history.stream.StreamNames;
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

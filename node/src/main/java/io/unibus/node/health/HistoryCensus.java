@@ -1,6 +1,5 @@
 package io.unibus.node.health;
 
-import io.unibus.node.history.StreamNames;
 import io.nats.client.Message;
 import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
@@ -12,9 +11,8 @@ import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
-import io.unibus.protocol.BusSubjects;
+import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.JsonWriter;
-import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreException;
 import java.io.IOException;
 import java.time.Duration;
@@ -89,8 +87,8 @@ public final class HistoryCensus implements AutoCloseable {
         Instant now = clock.instant();
         Optional<Map<String, HistoryState>> found = cluster.isPresent() ? survey(cluster.get(), servers) : listOwn();
         found.ifPresent(streams -> {
-byStream = streams;
-Histories histories = Histories.ofStreams(now, streams);
+            byStream = streams;
+            Histories histories = Histories.ofStreams(now, streams);
             latest = Optional.of(histories);
             ticksLeft = (histories.whole() == histories.count() ? TICKS_WHEN_WHOLE : 1)
                     + histories.count() / HISTORIES_FOR_A_TICK;
@@ -106,7 +104,7 @@ Histories histories = Histories.ofStreams(now, streams);
         ReplicaSurvey survey = keeper.survey().histories(servers);
         Map<String, HistoryState> found = new HashMap<>();
         for (Map.Entry<String, HistoryState> stream : byStream.entrySet()) {
-HistoryState known = stream.getValue();
+            HistoryState known = stream.getValue();
             if (survey.servers().size() < keeper.state().clusterSize() || servers.isEmpty()) {
                 if (known.replicas().stream().map(ReplicaState::server).noneMatch(survey.servers()::contains)) {
                     found.put(stream.getKey(), known.unreachable());

@@ -1,15 +1,15 @@
 package io.unibus.node.health;
 
-import io.unibus.node.history.QueueAllowance;
-import io.unibus.protocol.internal.queue.QueueSizes;
 import io.unibus.bootstrap.PeerId;
 import io.unibus.bootstrap.Quorum;
 import io.unibus.bootstrap.StreamReport;
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import io.unibus.bootstrap.health.ReplicaGroup;
+import io.unibus.node.history.queue.QueueAllowance;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.queue.QueueSizes;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,7 +49,14 @@ public record HistoryState(
     HistoryState withSecondStream(HistoryState second) {
         boolean isSecondWorse = second.tolerance() < tolerance() || (isWhole() && !second.isWhole());
         HistoryState worse = isSecondWorse ? second : this;
-        return new HistoryState(room, messages, bytes + second.bytes, new QueueAllowance(new QueueSizes(maxBytes)).totalBytes(), wanted, worse.leader, worse.replicas);
+        return new HistoryState(
+                room,
+                messages,
+                bytes + second.bytes,
+                new QueueAllowance(new QueueSizes(maxBytes)).totalBytes(),
+                wanted,
+                worse.leader,
+                worse.replicas);
     }
 
     /** Returns the state of this history once none of its servers answers. */

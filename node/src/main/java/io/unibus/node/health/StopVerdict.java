@@ -1,11 +1,10 @@
 package io.unibus.node.health;
 
-import io.unibus.node.history.StreamNames;
 import static io.unibus.node.health.Sentences.byNumber;
 
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.bootstrap.health.ReplicaSurvey;
-import io.unibus.protocol.BusSubjects;
+import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.records.Bucket;
 import java.util.ArrayList;
@@ -55,7 +54,8 @@ public record StopVerdict(String node, List<String> reasons) {
                         .ifPresent(room ->
                                 obstacle(Optional.of(group), node).ifPresent(why -> add(alike, why, room.toString()))));
         return alike.entrySet().stream()
-                .map(entry -> reason(histories(entry.getValue().stream().distinct().toList()), entry.getKey()))
+                .map(entry ->
+                        reason(histories(entry.getValue().stream().distinct().toList()), entry.getKey()))
                 .toList();
     }
 

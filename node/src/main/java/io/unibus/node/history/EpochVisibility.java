@@ -1,5 +1,7 @@
 package io.unibus.node.history;
 
+import io.unibus.node.history.stream.HistoryRecord;
+import io.unibus.node.history.stream.RecordVisibility;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;

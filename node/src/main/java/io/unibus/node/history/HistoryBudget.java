@@ -1,5 +1,6 @@
 package io.unibus.node.history;
 
+import io.unibus.node.history.queue.QueueAllowance;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.Outcome;

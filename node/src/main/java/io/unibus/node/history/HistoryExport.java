@@ -1,17 +1,18 @@
 package io.unibus.node.history;
 
-import java.nio.file.Path;
-import java.io.Reader;
-import java.util.OptionalLong;
-import io.unibus.protocol.RoomPolicy;
+import io.unibus.node.history.stream.HistoryRange;
+import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.BusSubjects;
-import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotHistory;
+import java.io.Reader;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -29,7 +31,7 @@ public final class HistoryExport implements AutoCloseable {
     private final TransferStreams streams;
     private final Map<RoomId, HistoryRange> ranges = new HashMap<>();
     private final Map<RoomId, HistoryFailure> failures = new HashMap<>();
-private final Map<RoomId, QueueCopy> queues = new HashMap<>();
+    private final Map<RoomId, QueueCopy> queues = new HashMap<>();
 
     private HistoryExport(TransferStreams streams) {
         this.streams = streams;
@@ -52,7 +54,8 @@ private final Map<RoomId, QueueCopy> queues = new HashMap<>();
         Set<String> names = export.streams.names();
         try {
             names.forEach(name -> BusSubjects.roomOfHistory(name).ifPresent(export::fixEnd));
-            scratch.ifPresent(directory -> names.forEach(name -> StreamNames.queueOf(name).ifPresent(room -> export.copyQueue(room, directory))));
+            scratch.ifPresent(directory -> names.forEach(
+                    name -> StreamNames.queueOf(name).ifPresent(room -> export.copyQueue(room, directory))));
         } catch (RuntimeException e) {
             export.close();
             throw e;
@@ -63,7 +66,7 @@ private final Map<RoomId, QueueCopy> queues = new HashMap<>();
     private void copyQueue(RoomId room, Path directory) {
         try {
             if (ranges.remove(room) != null) {
-                QueueCopy copy = streams.copyQueue(room, directory);
+                QueueCopy copy = TransferStreams.copying(room, () -> QueueCopy.take(room, streams, directory));
                 queues.put(room, copy);
                 ranges.put(room, copy.range());
                 copy.flaw().ifPresent(flaw -> failures.put(room, new HistoryFailure(room, flaw)));
@@ -94,12 +97,14 @@ private final Map<RoomId, QueueCopy> queues = new HashMap<>();
 
     /** Returns the number of messages in the histories of the given rooms; empty if one cannot be read. */
     public OptionalLong count(Map<RoomId, RoomPolicy> rooms) {
-        return failures.keySet().stream().anyMatch(rooms::containsKey) ? OptionalLong.empty() : OptionalLong.of(new Source(rooms, this::messagesOf).count());
+        return failures.keySet().stream().anyMatch(rooms::containsKey)
+                ? OptionalLong.empty()
+                : OptionalLong.of(new Source(rooms, this::messagesOf).count());
     }
 
     /** Returns the histories of the given rooms, without those that had no stream. Fails if one cannot be read. */
     public HistorySource allOf(Map<RoomId, RoomPolicy> rooms) {
-failQueuesWithoutCopy(rooms);
+        failQueuesWithoutCopy(rooms);
         failures.forEach((room, failure) -> {
             if (rooms.containsKey(room)) {
                 throw TransferStreams.errorOf(failure);
@@ -110,19 +115,21 @@ failQueuesWithoutCopy(rooms);
 
     /** Returns the histories of the given rooms as far as they can be read. The others are its failures. */
     public HistorySource readableOf(Map<RoomId, RoomPolicy> rooms) {
-failQueuesWithoutCopy(rooms);
+        failQueuesWithoutCopy(rooms);
         return new Source(rooms, this::messagesUntilFailure);
     }
 
     private HistorySource.Messages messagesOf(SnapshotHistory history) {
-        return history.isQueue() ? Objects.requireNonNull(queues.get(history.room())).read() : streams.messages(history.room(), history.last());
+        return history.isQueue()
+                ? Objects.requireNonNull(queues.get(history.room())).read()
+                : streams.messages(history.room(), history.last());
     }
 
     private HistorySource.Messages messagesUntilFailure(SnapshotHistory history) {
         HistorySource.Messages messages = messagesOf(history);
-if (history.isQueue()) {
-return messages;
-}
+        if (history.isQueue()) {
+            return messages;
+        }
         return () -> {
             try {
                 return messages.next();

@@ -1,16 +1,18 @@
 package io.unibus.node.history;
 
-import io.unibus.store.snapshot.SnapshotMessage;
-import io.unibus.store.snapshot.QueueEntry;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.snapshot.QueueEntry;
 import io.unibus.store.snapshot.SnapshotHistory;
+import io.unibus.store.snapshot.SnapshotMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -197,8 +199,10 @@ public final class HistoryImport {
         if (isTrimmed && streams.catalog(history.room()).base() < stream.range().first() - 1) {
             return Verdict.CONFLICT;
         }
-        boolean isReplaceable = isTrimmed ? stream.wasNeverWritten() && last < history.last() : stream.wasNeverWritten() || (stream.isEmpty() && last < history.last());
-if (last != history.last() && isReplaceable) {
+        boolean isReplaceable = isTrimmed
+                ? stream.wasNeverWritten() && last < history.last()
+                : stream.wasNeverWritten() || (stream.isEmpty() && last < history.last());
+        if (last != history.last() && isReplaceable) {
             return Verdict.LACKING;
         }
         HistoryComparison comparison = compare(history.room(), messages, last);
@@ -291,21 +295,21 @@ if (last != history.last() && isReplaceable) {
         try (HistorySource.Reader reader = source.open()) {
             for (SnapshotHistory history : histories) {
                 HistorySource.Messages messages = reader.messagesOf(history);
-HistorySource.Messages counted = new HistorySource.Messages() {
-    @Override
-    public Optional<QueueEntry> nextEntry() {
-        progress.at(step, done[0], source.count());
-        return messages.nextEntry();
-    }
+                HistorySource.Messages counted = new HistorySource.Messages() {
+                    @Override
+                    public Optional<QueueEntry> nextEntry() {
+                        progress.at(step, done[0], source.count());
+                        return messages.nextEntry();
+                    }
 
-    @Override
-    public Optional<SnapshotMessage> next() {
-        progress.at(step, done[0], source.count());
-        var message = messages.next();
-        done[0] += message.isPresent() ? 1 : 0;
-        return message;
-    }
-};
+                    @Override
+                    public Optional<SnapshotMessage> next() {
+                        progress.at(step, done[0], source.count());
+                        var message = messages.next();
+                        done[0] += message.isPresent() ? 1 : 0;
+                        return message;
+                    }
+                };
                 attempt(history.room(), () -> action.accept(history, counted));
             }
         }

@@ -1,5 +1,9 @@
 package io.unibus.node.history;
 
+import io.unibus.node.history.stream.HistoryStreams;
+import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.history.stream.StreamNames;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;

@@ -1,17 +1,28 @@
 package io.unibus.node.history;
 
-import io.unibus.store.snapshot.QueueEntry;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Map;
-import java.util.List;
-import io.unibus.store.snapshot.HistorySource;
-import io.unibus.protocol.internal.queue.CheckpointUpload;
-import java.util.Optional;
-import java.time.InstantSource;
+import io.unibus.node.history.queue.FramePage;
+import io.unibus.node.history.queue.PinSet;
+import io.unibus.node.history.queue.QueueFrames;
+import io.unibus.node.history.queue.TrimHold;
+import io.unibus.node.history.stream.HistoryRange;
+import io.unibus.node.history.stream.HistoryRecord;
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.history.stream.QueueCatalog;
+import io.unibus.node.history.stream.QueueCatalog.Checkpoint;
+import io.unibus.node.history.stream.QueueKeys;
+import io.unibus.node.history.stream.QueueStream;
 import io.unibus.protocol.RoomId;
-import io.unibus.node.history.QueueCatalog.Checkpoint;
+import io.unibus.protocol.internal.queue.CheckpointUpload;
+import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.QueueEntry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /**
  * A queue at one moment, in a temporary file: its checkpoints, the kept frames that the newest pin, and the log after the base.
  * Trimming pauses only while this copy is made, not for the whole export. Used by one thread, which closes it.
@@ -60,7 +71,8 @@ final class QueueCopy implements AutoCloseable {
                 copy.close();
             }
         } catch (IOException e) {
-            throw new HistoryUnavailableException("no temporary copy of the queue can be made in " + directory + ": " + e.getMessage());
+            throw new HistoryUnavailableException(
+                    "no temporary copy of the queue can be made in " + directory + ": " + e.getMessage());
         }
     }
 
@@ -82,7 +94,9 @@ final class QueueCopy implements AutoCloseable {
     private void fill() throws IOException {
         hold.renew();
         QueueCatalog catalog = stream.catalog();
-        range = new HistoryRange(catalog.base() + 1, Math.max(catalog.newest(), stream.log().range().last()));
+        range = new HistoryRange(
+                catalog.base() + 1,
+                Math.max(catalog.newest(), stream.log().range().last()));
         PinSet pins = readPins(catalog);
         // The newest first, since further uploads thin them out.
         for (int index = catalog.checkpoints().size() - 1; index >= 0; index--) {
@@ -129,7 +143,9 @@ final class QueueCopy implements AutoCloseable {
             for (HistoryRecord frame : page.frames()) {
                 spool.add(new QueueEntry(QueueKeys.frame(frame.sequence()), frame.data()));
             }
-            page.firstGone(wanted).ifPresent(position -> note("the frame at position " + position + ", which a job needs, is missing"));
+            page.firstGone(wanted)
+                    .ifPresent(
+                            position -> note("the frame at position " + position + ", which a job needs, is missing"));
             wanted = pins.next(page.through(), base, FramePage.MOST_POSITIONS);
         }
     }

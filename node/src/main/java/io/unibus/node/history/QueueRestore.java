@@ -1,12 +1,17 @@
 package io.unibus.node.history;
 
-import io.unibus.store.snapshot.QueueEntry;
-import java.util.LinkedHashMap;
-import java.util.Optional;
-import java.util.Map;
-import java.util.List;
-import java.util.Arrays;
+import io.unibus.node.history.queue.FramePage;
+import io.unibus.node.history.stream.HistoryRecord;
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.history.stream.QueueStream;
 import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.QueueEntry;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /**
  * Writes the entries of a queue to its empty second stream, and compares them. The catalog comes first and the log after all entries:
  * the nodes neither serve nor trim a queue whose log ends before its checkpoints, and create no log for it.
@@ -21,7 +26,8 @@ final class QueueRestore {
     static void write(HistorySource.Messages source, QueueStream stream) {
         for (var batch = nextBatch(source); !batch.isEmpty(); batch = nextBatch(source)) {
             stream.put(batch);
-            Map<String, HistoryRecord> stored = stream.get(List.copyOf(batch.keySet()), QueueStream.Freshness.CONFIRMED).orElseThrow();
+            Map<String, HistoryRecord> stored = stream.get(List.copyOf(batch.keySet()), QueueStream.Freshness.CONFIRMED)
+                    .orElseThrow();
             batch.forEach((key, bytes) -> {
                 HistoryRecord value = stored.get(key);
                 if (value == null || !Arrays.equals(value.data(), bytes)) {

@@ -1,22 +1,23 @@
 package io.unibus.node.history;
 
-import io.unibus.store.snapshot.QueueEntry;
-import java.util.Optional;
-import java.nio.file.Files;
 import io.unibus.store.errors.StoreUnavailableException;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.Path;
-import io.unibus.store.snapshot.SnapshotMessage;
-import java.io.UncheckedIOException;
-import java.time.Instant;
-import java.nio.channels.FileChannel;
-import java.io.IOException;
 import io.unibus.store.snapshot.HistorySource;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.unibus.store.snapshot.QueueEntry;
+import io.unibus.store.snapshot.SnapshotMessage;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.Optional;
+
 /**
  * A temporary file with the entries and then the messages of one queue. It has no name, so not even a killed process leaves it behind.
  * Used by one thread, which closes it.
@@ -39,8 +40,11 @@ final class QueueSpool implements AutoCloseable {
         if (Files.getFileStore(directory).getUsableSpace() < 2 * bytes) {
             throw new IOException("it needs " + 2 * bytes + " free bytes");
         }
-        return new QueueSpool(FileChannel.open(Files.createTempFile(directory, ".queue-", ""),
-                StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
+        return new QueueSpool(FileChannel.open(
+                Files.createTempFile(directory, ".queue-", ""),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE));
     }
 
     void add(QueueEntry entry) throws IOException {
@@ -69,7 +73,10 @@ final class QueueSpool implements AutoCloseable {
     /** Reads all that was flushed, after one further entry. An earlier reading cannot go on. */
     HistorySource.Messages readAfter(QueueEntry first) {
         try {
-            return new Reading(first, new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES)));
+            return new Reading(
+                    first,
+                    new DataInputStream(
+                            new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES)));
         } catch (IOException e) {
             throw unreadable(e);
         }
@@ -92,7 +99,8 @@ final class QueueSpool implements AutoCloseable {
                 return Optional.empty();
             }
             try {
-                return Optional.of(entriesRead++ == 0 ? first : new QueueEntry(in.readUTF(), in.readNBytes(in.readInt())));
+                return Optional.of(
+                        entriesRead++ == 0 ? first : new QueueEntry(in.readUTF(), in.readNBytes(in.readInt())));
             } catch (IOException e) {
                 throw unreadable(e);
             }
@@ -107,8 +115,11 @@ final class QueueSpool implements AutoCloseable {
                 return Optional.empty();
             }
             try {
-                return Optional.of(new SnapshotMessage(in.readLong(), Instant.ofEpochMilli(in.readLong()),
-                        Optional.of(in.readUTF()).filter(id -> !id.isEmpty()), in.readNBytes(in.readInt())));
+                return Optional.of(new SnapshotMessage(
+                        in.readLong(),
+                        Instant.ofEpochMilli(in.readLong()),
+                        Optional.of(in.readUTF()).filter(id -> !id.isEmpty()),
+                        in.readNBytes(in.readInt())));
             } catch (IOException e) {
                 throw unreadable(e);
             }

@@ -1,5 +1,13 @@
 package io.unibus.node.history;
 
+import io.unibus.node.history.queue.QueueAccess;
+import io.unibus.node.history.queue.RoomQueues;
+import io.unibus.node.history.stream.HistoryPage;
+import io.unibus.node.history.stream.HistoryReader;
+import io.unibus.node.history.stream.HistoryStreams;
+import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.JetStreamHistory;
+import io.unibus.node.history.stream.RecordVisibility;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;

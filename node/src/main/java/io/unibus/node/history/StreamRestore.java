@@ -7,6 +7,7 @@ import io.nats.client.support.JsonParseException;
 import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
+import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotHistory;

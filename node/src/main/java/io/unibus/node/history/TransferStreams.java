@@ -1,12 +1,24 @@
 package io.unibus.node.history;
 
-import java.nio.file.Path;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.Replica;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.api.StreamState;
+import io.unibus.node.history.queue.QueueFrames;
+import io.unibus.node.history.stream.HistoryPage;
+import io.unibus.node.history.stream.HistoryRange;
+import io.unibus.node.history.stream.HistoryReader;
+import io.unibus.node.history.stream.HistoryRecord;
+import io.unibus.node.history.stream.HistoryStreams;
+import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.history.stream.JetStreamHistory;
+import io.unibus.node.history.stream.QueueCatalog;
+import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.history.stream.RecordVisibility;
+import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
@@ -35,7 +47,7 @@ final class TransferStreams {
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
     private static final long PAUSE_MILLIS = 50;
     private static final int STREAM_NOT_FOUND = 10059;
-private static final String TOO_FEW_SERVERS = "too few servers run, or have enough disk space for it";
+    private static final String TOO_FEW_SERVERS = "too few servers run, or have enough disk space for it";
 
     private final ConnectionSource account;
     private final JetStreamHistory streams;
@@ -165,7 +177,8 @@ private static final String TOO_FEW_SERVERS = "too few servers run, or have enou
         long deadline = deadline();
         long leastLag = Long.MAX_VALUE;
         while (true) {
-            List<Replica> behind = state(room, stream, deadline()).map(State::behind).orElse(List.of());
+            List<Replica> behind =
+                    state(room, stream, deadline()).map(State::behind).orElse(List.of());
             if (behind.isEmpty()) {
                 return;
             }
@@ -230,14 +243,11 @@ private static final String TOO_FEW_SERVERS = "too few servers run, or have enou
         return new QueueFrames(room, queue(room), streams, reader);
     }
 
-    /** Copies a queue to a temporary file in a directory. The caller closes the result. */
-    QueueCopy copyQueue(RoomId room, Path directory) {
-        return explaining(failureOf(room), () -> QueueCopy.take(room, this, directory));
-    }
-
     /** Returns the catalog of a queue; an empty one if it has no second stream. */
     QueueCatalog catalog(RoomId room) {
-        return names().contains(StreamNames.ofQueue(room)) ? explaining(failureOf(room), queue(room)::catalog) : QueueCatalog.EMPTY;
+        return names().contains(StreamNames.ofQueue(room))
+                ? explaining(failureOf(room), queue(room)::catalog)
+                : QueueCatalog.EMPTY;
     }
 
     /** Replaces the second stream of a queue. Returns false if there are too few servers. */
@@ -266,9 +276,10 @@ private static final String TOO_FEW_SERVERS = "too few servers run, or have enou
      * @return false if the room has a stream already; one message was read then
      */
     boolean restore(SnapshotHistory history, HistorySource.Messages all, int replicas) {
-if (history.isQueue() && !explaining(failureOf(history.room()), () -> restoreEntries(history.room(), all, replicas))) {
-    throw unavailable(failureOf(history.room()), TOO_FEW_SERVERS);
-}
+        if (history.isQueue()
+                && !explaining(failureOf(history.room()), () -> restoreEntries(history.room(), all, replicas))) {
+            throw unavailable(failureOf(history.room()), TOO_FEW_SERVERS);
+        }
         HistorySource.Messages messages = () -> nextRestorable(all);
         Optional<SnapshotMessage> head = messages.next();
         long first = head.map(SnapshotMessage::position).orElse(history.last() + 1);
@@ -276,7 +287,10 @@ if (history.isQueue() && !explaining(failureOf(history.room()), () -> restoreEnt
         for (int count = replicas; count > replicas / 2; count--) {
             StreamRestore restore = new StreamRestore(
                     account.connection(),
-                    history.isQueue() ? JetStreamHistory.logConfiguration(subjects, history.room(), history.policy(), first, count) : JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count),
+                    history.isQueue()
+                            ? JetStreamHistory.logConfiguration(
+                                    subjects, history.room(), history.policy(), first, count)
+                            : JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count),
                     patience);
             StreamRestore.Outcome outcome =
                     explaining(failureOf(history.room()), () -> restore.run(history, head, messages));
@@ -313,6 +327,11 @@ if (history.isQueue() && !explaining(failureOf(history.room()), () -> restoreEnt
             Thread.currentThread().interrupt();
             throw unavailable(failure, "interrupted");
         }
+    }
+
+    /** Runs work on the history of a room, and names the room if it fails. */
+    static <T> T copying(RoomId room, Supplier<T> work) {
+        return explaining(failureOf(room), work);
     }
 
     private static <T> T explaining(String failure, Supplier<T> request) {

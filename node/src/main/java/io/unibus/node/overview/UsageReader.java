@@ -1,15 +1,15 @@
 package io.unibus.node.overview;
 
-import io.nats.client.JetStreamManagement;
-import io.unibus.node.history.StreamNames;
-import io.nats.client.api.DiscardPolicy;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.api.StreamState;
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.health.HistoryCensus;
+import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreException;
@@ -56,10 +56,14 @@ public final class UsageReader {
      */
     public Optional<HistoryUsage> present(RoomId room) {
         try {
-JetStreamManagement streams = bus.child().historyConnection().jetStreamManagement(BRIEFLY);
-StreamInfo stream = streams.getStreamInfo(BusSubjects.historyStream(room));
-boolean isQueue = stream.getConfiguration().getDiscardPolicy() == DiscardPolicy.New;
-long keptBytes = isQueue ? streams.getStreamInfo(StreamNames.ofQueue(room)).getStreamState().getByteCount() : 0;
+            JetStreamManagement streams = bus.child().historyConnection().jetStreamManagement(BRIEFLY);
+            StreamInfo stream = streams.getStreamInfo(BusSubjects.historyStream(room));
+            boolean isQueue = stream.getConfiguration().getDiscardPolicy() == DiscardPolicy.New;
+            long keptBytes = isQueue
+                    ? streams.getStreamInfo(StreamNames.ofQueue(room))
+                            .getStreamState()
+                            .getByteCount()
+                    : 0;
             StreamState state = stream.getStreamState();
             HistoryUsage known = recent(room).orElseGet(() -> reportedBy(stream));
             return Optional.of(new HistoryUsage(

@@ -1,13 +1,12 @@
 package io.unibus.node.snapshot;
 
-import java.nio.file.Path;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.history.HistoryExport;
-import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.snapshot.HistorySource;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,12 +49,14 @@ public final class HistorySnapshot implements AutoCloseable {
 
     /** Returns the number of messages in the histories of the given rooms; empty if that is unknown. */
     public OptionalLong count(Map<RoomId, RoomPolicy> rooms) {
-return rooms.isEmpty() ? OptionalLong.of(0) : export.map(histories -> histories.count(rooms)).orElse(OptionalLong.empty());
+        return rooms.isEmpty()
+                ? OptionalLong.of(0)
+                : export.map(histories -> histories.count(rooms)).orElse(OptionalLong.empty());
     }
 
     @Override
     public void close() {
-export.ifPresent(HistoryExport::close);
-account.ifPresent(HistoryAccount::close);
+        export.ifPresent(HistoryExport::close);
+        account.ifPresent(HistoryAccount::close);
     }
 }

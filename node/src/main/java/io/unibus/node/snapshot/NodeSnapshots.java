@@ -1,8 +1,7 @@
 package io.unibus.node.snapshot;
 
-import io.unibus.node.config.BackupConfig;
-import java.nio.file.Path;
 import io.unibus.node.bus.NodeBus;
+import io.unibus.node.config.BackupConfig;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.store.snapshot.ProgressListener;
@@ -14,6 +13,7 @@ import io.unibus.store.sqlite.SqliteLibrary;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
 import javax.inject.Inject;
@@ -40,8 +40,9 @@ public final class NodeSnapshots {
      * @throws io.unibus.store.errors.StoreException when the records or the list of histories cannot be read now
      */
     public void write(OutputStream out, ProgressListener progress) throws IOException {
-Path scratch = config.backup().map(BackupConfig::directory).orElse(config.dataDir());
-try (HistorySnapshot histories = HistorySnapshot.take(Optional.of(scratch), () -> Optional.of(HistoryAccount.of(bus)))) {
+        Path scratch = config.backup().map(BackupConfig::directory).orElse(config.dataDir());
+        try (HistorySnapshot histories =
+                HistorySnapshot.take(Optional.of(scratch), () -> Optional.of(HistoryAccount.of(bus)))) {
             SnapshotSummary written = readRecords(records -> {
                 try {
                     return SnapshotFile.write(

@@ -7,7 +7,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.node.history.HistoryImport;
-import io.unibus.node.history.HistorySubjects;
+import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.records.Bucket;

@@ -12,7 +12,7 @@ import io.unibus.node.TestNode;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.config.NodeOption;
-import io.unibus.node.history.HistorySubjects;
+import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;

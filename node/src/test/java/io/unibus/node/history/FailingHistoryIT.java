@@ -11,6 +11,7 @@ import io.unibus.node.TestNode;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
+import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.protocol.BusSubjects;

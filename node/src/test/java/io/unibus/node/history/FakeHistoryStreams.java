@@ -1,5 +1,10 @@
 package io.unibus.node.history;
 
+import io.unibus.node.history.stream.HistoryRange;
+import io.unibus.node.history.stream.HistoryRecord;
+import io.unibus.node.history.stream.HistoryStreams;
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.history.stream.QueueStream;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;

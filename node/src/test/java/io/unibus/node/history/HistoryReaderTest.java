@@ -3,7 +3,11 @@ package io.unibus.node.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.unibus.node.history.RecordVisibility.Verdict;
+import io.unibus.node.history.stream.HistoryPage;
+import io.unibus.node.history.stream.HistoryRange;
+import io.unibus.node.history.stream.HistoryReader;
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.history.stream.RecordVisibility.Verdict;
 import io.unibus.protocol.RoomId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -2,6 +2,9 @@ package io.unibus.node.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.node.history.stream.HistoryStreams;
+import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.JetStreamHistory;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;

@@ -1,5 +1,6 @@
 package io.unibus.node.history;
 
+import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.store.Store;
 import java.time.Duration;
 import java.time.InstantSource;

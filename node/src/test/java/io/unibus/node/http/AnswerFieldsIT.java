@@ -1,6 +1,5 @@
 package io.unibus.node.http;
 
-import io.unibus.client.job.JobRequest;
 import static io.unibus.node.http.Peers.ADMIN;
 import static io.unibus.node.http.Peers.identityOf;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import io.unibus.cli.trust.TrustedCa;
 import io.unibus.client.Identity;
 import io.unibus.client.StatusClient;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.job.JobRequest;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
@@ -84,7 +84,7 @@ final class AnswerFieldsIT {
 
     private static HttpClient http;
     private static RoomId withHistory;
-private static RoomId withJob;
+    private static RoomId withJob;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -122,8 +122,10 @@ private static RoomId withJob;
                 .connect();
         withHistory = client.createRoom(Optional.empty(), POLICY).id();
         client.room(withHistory).publish("hello").join();
-withJob = client.createRoom(Optional.empty(), POLICY.withQueue(POLICY.history().orElseThrow())).id();
-client.room(withJob).jobs().submit(JobRequest.to("work").text("hello"));
+        withJob = client.createRoom(
+                        Optional.empty(), POLICY.withQueue(POLICY.history().orElseThrow()))
+                .id();
+        client.room(withJob).jobs().submit(JobRequest.to("work").text("hello"));
     }
 
     @AfterAll
@@ -142,7 +144,7 @@ client.room(withJob).jobs().submit(JobRequest.to("work").text("hello"));
         Endpoint guest = Peers.endpoint(30 + level.number());
         tour.rooms(guest);
         tour.queueStorage();
-tour.invitations();
+        tour.invitations();
         tour.operations();
         Set<String> expected = DESCRIPTION.answerFields(level.number());
         expected.remove("GET /status: cluster.meta_leader"); // released, and only in a cluster of several servers

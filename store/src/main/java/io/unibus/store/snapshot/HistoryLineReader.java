@@ -1,10 +1,8 @@
 package io.unibus.store.snapshot;
 
-import java.util.function.Supplier;
-import io.unibus.protocol.RoomPolicy;
-import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.digest.Sha256Digest;
 import java.io.IOException;
 import java.security.MessageDigest;
@@ -13,6 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Reads the histories of a snapshot from a reader that has passed its records. Every failure is a {@link
@@ -24,7 +23,6 @@ final class HistoryLineReader implements HistorySource.Reader {
 
     /** The line that was read last; empty before the first. */
     private byte[] line = {};
-
 
     HistoryLineReader(SnapshotReader file) {
         this.file = file;
@@ -52,11 +50,11 @@ final class HistoryLineReader implements HistorySource.Reader {
                 requireOrder(histories, history);
                 histories.add(history);
                 for (advance(); history.isQueue() && HistoryLine.of(line) == HistoryLine.ENTRY; advance()) {
-    var unused = entry();
-    progress.at(ProgressListener.Step.CHECK_HISTORIES, messages, 0);
-}
-long position = 0;
-for (; HistoryLine.of(line) == HistoryLine.MESSAGE; advance()) {
+                    var unused = entry();
+                    progress.at(ProgressListener.Step.CHECK_HISTORIES, messages, 0);
+                }
+                long position = 0;
+                for (; HistoryLine.of(line) == HistoryLine.MESSAGE; advance()) {
                     SnapshotMessage message = message();
                     position = requireOrder(position, message, history);
                     oversized += message.isOversized() ? 1 : 0;
@@ -86,8 +84,8 @@ for (; HistoryLine.of(line) == HistoryLine.MESSAGE; advance()) {
             while (line.length == 0 || !isStartOf(history)) {
                 line = file.nextHistoryLine();
             }
-line = file.nextHistoryLine();
-return new Lines();
+            line = file.nextHistoryLine();
+            return new Lines();
         });
     }
 

@@ -26,10 +26,10 @@ final class HistoryLineWriter {
                     json.field("last", history.last());
                 }));
                 HistorySource.Messages messages = reader.messagesOf(history);
-for (var entry = messages.nextEntry(); entry.isPresent(); entry = messages.nextEntry()) {
-    writeLine(HistoryLine.ENTRY.with(entry.get()::writeFields));
-    progress.at(ProgressListener.Step.WRITE_HISTORIES, done + oversized, source.count());
-}
+                for (var entry = messages.nextEntry(); entry.isPresent(); entry = messages.nextEntry()) {
+                    writeLine(HistoryLine.ENTRY.with(entry.get()::writeFields));
+                    progress.at(ProgressListener.Step.WRITE_HISTORIES, done + oversized, source.count());
+                }
                 for (var message = messages.next(); message.isPresent(); message = messages.next()) {
                     if (message.get().isOversized()) {
                         oversized++;

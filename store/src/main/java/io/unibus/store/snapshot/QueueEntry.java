@@ -1,10 +1,11 @@
 package io.unibus.store.snapshot;
 
+import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
-import java.util.regex.Pattern;
 import java.util.Base64;
-import io.unibus.protocol.JsonObject;
+import java.util.regex.Pattern;
+
 /**
  * A value that a node keeps beside the log of a queue: its list of checkpoints, a part of one, or a pinned frame.
  *
@@ -20,7 +21,8 @@ public record QueueEntry(String key, byte[] data) {
     }
 
     static QueueEntry fromJson(JsonObject json) {
-        QueueEntry entry = new QueueEntry(json.requiredString("key"), SnapshotMessage.decode(json.requiredString("data")));
+        QueueEntry entry =
+                new QueueEntry(json.requiredString("key"), SnapshotMessage.decode(json.requiredString("data")));
         json.refuseUnknownFields();
         if (!KEY.matcher(entry.key).matches() || entry.data.length > SnapshotMessage.MAX_BYTES) {
             throw new MalformedException("snapshot", "no queue can have an entry of this key or size");

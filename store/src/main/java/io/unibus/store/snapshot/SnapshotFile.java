@@ -1,8 +1,7 @@
 package io.unibus.store.snapshot;
 
-import io.unibus.protocol.RoomPolicy;
-import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;

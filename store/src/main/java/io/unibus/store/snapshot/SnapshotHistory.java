@@ -1,8 +1,8 @@
 package io.unibus.store.snapshot;
 
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

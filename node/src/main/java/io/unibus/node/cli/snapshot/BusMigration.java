@@ -1,6 +1,5 @@
 package io.unibus.node.cli.snapshot;
 
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.bus.ControlAccount;
@@ -12,8 +11,8 @@ import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.node.snapshot.QueueSupport;
 import io.unibus.node.snapshot.SnapshotStores;
-import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotHistory;
@@ -129,19 +128,22 @@ final class BusMigration implements MessageMigration, AutoCloseable {
         if (rooms.isEmpty()) {
             report = MessageReport.NONE;
         } else if (leavesHistories) {
-            try (HistorySnapshot left = HistorySnapshot.take(Optional.empty(), () -> node.map(HistoryAccount::beside))) {
+            try (HistorySnapshot left =
+                    HistorySnapshot.take(Optional.empty(), () -> node.map(HistoryAccount::beside))) {
                 report = MessageReport.left(rooms.size(), left.count(rooms));
             }
         } else {
             source = source.or(this::openSource);
-Optional<Path> scratch = StoreChoice.dataDirOf(database);
-Optional<HistoryExport> export = source.map(account -> HistoryExport.begin(account, scratch));
-try {
-    HistorySource histories = export.map(begun -> begun.allOf(rooms)).orElse(HistorySource.NONE);
-    report = MessageReport.of(verb, rooms.size(), histories.histories().size(), step.apply(copying(), histories));
-} finally {
-    export.ifPresent(HistoryExport::close);
-}
+            Optional<Path> scratch = StoreChoice.dataDirOf(database);
+            Optional<HistoryExport> export = source.map(account -> HistoryExport.begin(account, scratch));
+            try {
+                HistorySource histories =
+                        export.map(begun -> begun.allOf(rooms)).orElse(HistorySource.NONE);
+                report = MessageReport.of(
+                        verb, rooms.size(), histories.histories().size(), step.apply(copying(), histories));
+            } finally {
+                export.ifPresent(HistoryExport::close);
+            }
         }
     }
 

@@ -111,7 +111,8 @@ public final class SnapshotCommand extends BaseCommand {
             Endpoint to = recipient;
             SnapshotFile.Coding coding = to == null ? SnapshotFile.Coding.PLAIN : encryptedFor(to);
             SnapshotOutput output = new SnapshotOutput(file, coding, histories, progress);
-            try (HistorySnapshot messages = HistorySnapshot.take(output.scratch(), () -> store.openHistories(!histories.isLeftOut()))) {
+            try (HistorySnapshot messages =
+                    HistorySnapshot.take(output.scratch(), () -> store.openHistories(!histories.isLeftOut()))) {
                 SnapshotOutput.Written written = store.read(records -> output.write(records, messages));
                 print(this, json, written.manifest(), written.messages(), "snapshot written to " + file);
                 return written.messages().conclude(spec.commandLine().getErr(), PARTIAL);
@@ -297,7 +298,8 @@ public final class SnapshotCommand extends BaseCommand {
             Path directory = dataDir.toAbsolutePath().normalize();
             SnapshotOutput output = new SnapshotOutput(file, SnapshotFile.Coding.PLAIN, histories, progress);
             SnapshotOutput.Written written = RescuedBuckets.read(directory, records -> {
-                try (HistorySnapshot messages = HistorySnapshot.take(output.scratch(), 
+                try (HistorySnapshot messages = HistorySnapshot.take(
+                        output.scratch(),
                         () -> histories.isLeftOut() ? Optional.empty() : HistoryAccount.ofCopy(directory))) {
                     return output.write(records, messages);
                 }

@@ -1,11 +1,9 @@
 package io.unibus.node.cli.snapshot;
 
-import java.util.Optional;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.node.history.HistoryImport;
 import io.unibus.node.snapshot.HistorySnapshot;
-import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotException;
@@ -16,6 +14,7 @@ import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.snapshot.SnapshotSummary;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 
 /** The new file of {@code snapshot export} or {@code rescue}. */
 record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption option, ProgressListener progress) {
@@ -52,6 +51,8 @@ record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption optio
 
     /** Returns the directory for temporary copies of queues; empty if they are left out. */
     Optional<Path> scratch() {
-        return option.isLeftOut() ? Optional.empty() : Optional.ofNullable(file.toAbsolutePath().getParent());
+        return option.isLeftOut()
+                ? Optional.empty()
+                : Optional.ofNullable(file.toAbsolutePath().getParent());
     }
 }

@@ -11,7 +11,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.OptionValues;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.history.HistoryImport;
-import io.unibus.node.history.HistorySubjects;
+import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.SnapshotStores;

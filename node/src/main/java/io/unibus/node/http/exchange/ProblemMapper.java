@@ -1,6 +1,6 @@
 package io.unibus.node.http.exchange;
 
-import io.unibus.node.history.HistoryUnavailableException;
+import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.Rejection;

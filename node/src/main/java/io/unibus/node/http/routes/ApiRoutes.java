@@ -356,7 +356,7 @@ public final class ApiRoutes {
                         .withHeader("Location", path.apply(value)));
     }
 
-    static <T> HttpAnswer answer(Outcome<T> outcome, Function<T, HttpAnswer> success) {
+    private static <T> HttpAnswer answer(Outcome<T> outcome, Function<T, HttpAnswer> success) {
         if (outcome instanceof Outcome.Refused<T> refused) {
             return ProblemMapper.of(refused.rejection()).answer();
         }

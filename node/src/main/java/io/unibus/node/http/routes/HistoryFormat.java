@@ -1,8 +1,8 @@
 package io.unibus.node.http.routes;
 
-import io.unibus.node.history.FramePage;
-import io.unibus.node.history.HistoryPage;
-import io.unibus.node.history.HistoryRecord;
+import io.unibus.node.history.queue.FramePage;
+import io.unibus.node.history.stream.HistoryPage;
+import io.unibus.node.history.stream.HistoryRecord;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.protocol.ApiLevel;

@@ -2,8 +2,8 @@ package io.unibus.node.http.routes;
 
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
-import io.unibus.node.history.HistoryPage;
 import io.unibus.node.history.RoomHistories;
+import io.unibus.node.history.stream.HistoryPage;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemMapper;

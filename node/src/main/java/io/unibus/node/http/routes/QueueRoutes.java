@@ -2,10 +2,11 @@ package io.unibus.node.http.routes;
 
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
-import io.unibus.node.history.FramePage;
-import io.unibus.node.history.QueueAccess;
+import io.unibus.node.history.queue.FramePage;
+import io.unibus.node.history.queue.QueueAccess;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
+import io.unibus.node.http.exchange.ProblemMapper;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
@@ -86,7 +87,11 @@ final class QueueRoutes {
                 permits.release();
             }
         });
-        return ApiRoutes.answer(outcome, Function.identity());
+        if (outcome instanceof Outcome.Done<HttpAnswer> done) {
+            return done.value();
+        }
+        return ProblemMapper.of(((Outcome.Refused<HttpAnswer>) outcome).rejection())
+                .answer();
     }
 
     private boolean awaitPermit() {

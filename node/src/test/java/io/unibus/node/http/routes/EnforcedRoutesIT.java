@@ -287,7 +287,7 @@ final class EnforcedRoutesIT {
                         .replace("{endpoint}", endpoint)
                         .replace("{invitation}", key.id().value())
                         .replace("{checkpoint}", "1-" + "5a".repeat(32) + "-" + endpoint)
-.replace("{file}", "main.js")
+                        .replace("{file}", "main.js")
                         .replace("{node}", "n3"),
                 body);
         request.host = NAME;

@@ -10,7 +10,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.function.LongConsumer;
 
-/** What a node needs of an encoded {@link CheckpointManifest}, except for its pins, of which there can be millions. */
+/** The summary of an encoded {@link CheckpointManifest}, without its pins, of which there can be millions. */
 public record ManifestHead(long position, String frameDigest, String digest) {
     private static final int DIGEST_BYTES = 32;
     private static final int FILE_ID_BYTES = 16;

@@ -1,0 +1,79 @@
+package io.unibus.node.history.queue;
+
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.history.stream.QueueCatalog;
+import io.unibus.node.history.stream.QueueStream;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.internal.queue.ManifestHead;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
+
+/** The positions that the checkpoints of one cut pin. A frame up to the cut that it does not pin is never pinned again. Immutable. */
+public final class PinSet {
+    private final long cut;
+    private final long[] ascending;
+
+    public PinSet(long cut, long... ascending) {
+        this.cut = cut;
+        this.ascending = ascending;
+    }
+
+    /** Reads the union of the pins of the newest checkpoints. */
+    public static PinSet ofNewest(QueueCatalog catalog, QueueStream stream) {
+        PinSet union = new PinSet(catalog.newest());
+        Set<String> digests = new HashSet<>();
+        for (QueueCatalog.Checkpoint checkpoint : catalog.at(catalog.newest())) {
+            if (digests.add(checkpoint.name().digest())) {
+                union = union.with(checkpoint, stream);
+            }
+        }
+        return union;
+    }
+
+    private PinSet with(QueueCatalog.Checkpoint checkpoint, QueueStream stream) {
+        LongStream.Builder added = LongStream.builder();
+        try {
+            ManifestHead head =
+                    ManifestHead.read(new UploadInput(stream, checkpoint.upload()), Integer.MAX_VALUE, pin -> {
+                        if (!contains(pin)) {
+                            added.add(pin);
+                        }
+                    });
+            if (!head.digest().equals(checkpoint.name().digest())) {
+                throw new MalformedException("checkpoint", "the manifest has another digest");
+            }
+        } catch (MalformedException e) {
+            throw new HistoryUnavailableException(
+                    "the checkpoint at position " + cut + " was dropped or is damaged: " + e.getMessage());
+        }
+        long[] all = LongStream.concat(Arrays.stream(ascending), added.build()).toArray();
+        Arrays.sort(all);
+        return new PinSet(cut, all);
+    }
+
+    boolean contains(long position) {
+        return Arrays.binarySearch(ascending, position) >= 0;
+    }
+
+    /** Returns whether no frame from {@code first} through {@code last} is needed any more. */
+    boolean frees(long first, long last) {
+        return last <= cut && indexAfter(first - 1) == indexAfter(last);
+    }
+
+    /** Returns the first pins after a position, up to another. */
+    public List<Long> next(long after, long through, int count) {
+        return Arrays.stream(ascending, indexAfter(after), ascending.length)
+                .limit(count)
+                .filter(pin -> pin <= through)
+                .boxed()
+                .toList();
+    }
+
+    private int indexAfter(long position) {
+        int found = Arrays.binarySearch(ascending, position);
+        return found >= 0 ? found + 1 : -found - 1;
+    }
+}

@@ -1,0 +1,17 @@
+package io.unibus.node.history.stream;
+
+import java.util.List;
+
+/**
+ * A page of a room's history, as one member may read it.
+ *
+ * @param range the range of the whole history when reading began
+ * @param through the last sequence that was examined; the next page begins after it. Every record up to there that the
+ *     member may read is in this page or in an earlier one
+ * @param records the records in order, without those that the member cannot decrypt
+ */
+public record HistoryPage(HistoryRange range, long through, List<HistoryRecord> records) {
+    public HistoryPage {
+        records = List.copyOf(records);
+    }
+}

@@ -1,0 +1,15 @@
+package io.unibus.node.history.stream;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A message in a room's history.
+ *
+ * @param sequence its sequence in the stream, from 1 on without gaps
+ * @param time when it was stored, by the clock of the stream's leader
+ * @param id the {@code Nats-Msg-Id} that its publisher has set; empty if there is none, or not one of printable ASCII
+ * @param data the payload as it was published; not copied
+ */
+@SuppressWarnings("ArrayRecordComponent") // never compared
+public record HistoryRecord(long sequence, Instant time, Optional<String> id, byte[] data) {}

@@ -1,0 +1,36 @@
+package io.unibus.node.history.stream;
+
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import java.util.List;
+import java.util.Optional;
+
+/** The names of the streams of rooms: one for a history, and a second one for a queue. */
+public final class StreamNames {
+    private static final String QUEUE_PREFIX = "QUEUE_";
+
+    private StreamNames() {}
+
+    /** Returns the name of the stream with the checkpoints and the kept frames of a queue. */
+    public static String ofQueue(RoomId room) {
+        return QUEUE_PREFIX + room.value();
+    }
+
+    public static List<String> of(Room room) {
+        String history = BusSubjects.historyStream(room.roomId());
+        return room.policy().isQueue() ? List.of(history, ofQueue(room.roomId())) : List.of(history);
+    }
+
+    /** Returns the room of a stream of either kind. */
+    public static Optional<RoomId> roomOf(String stream) {
+        return queueOf(stream).or(() -> BusSubjects.roomOfHistory(stream));
+    }
+
+    /** Returns the room of the second stream of a queue; empty for any other stream. */
+    public static Optional<RoomId> queueOf(String stream) {
+        return stream.startsWith(QUEUE_PREFIX)
+                ? Optional.of(new RoomId(stream.substring(QUEUE_PREFIX.length())))
+                : Optional.empty();
+    }
+}
