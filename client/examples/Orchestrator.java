@@ -3,7 +3,6 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
-import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -13,13 +12,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Has workers summarize files, and survives their deaths and its own. Arguments: a node's URL, a seed, a room, the files. */
+/** Has workers summarize files, and survives their deaths and its own. Arguments: a node's URL, a seed, a queue, the files. */
 public final class Orchestrator {
     private Orchestrator() {}
 
     public static void main(String[] args) throws IOException {
         try (UnibusClient bus = UnibusClient.connect(URI.create(args[0]), Path.of(args[1]))) {
-            JobQueue queue = bus.room(new RoomId(args[2])).jobs();
+            JobQueue queue = bus.room(args[2]).jobs();
             Map<String, JobHandle> jobs = new LinkedHashMap<>();
             for (String file : List.of(args).subList(3, args.length)) {
                 JobRequest request = JobRequest.to("summarize").text(Files.readString(Path.of(file)));

@@ -121,7 +121,7 @@ class ArchitectureTest {
         allow("io.unibus.cli..", "io.unibus.(protocol|client|gateway|mcp)..")
                 .because("a peer has only its identity and the client library")
                 .check(unibus);
-        forbid("io.unibus.cli.call..", "io.unibus.client.internal..")
+        forbid("io.unibus.cli.(call|job)..", "io.unibus.client.internal..")
                 .because("what these commands do with calls and jobs, any program can do")
                 .check(unibus);
         allow("io.unibus.store..", "io.unibus.protocol..")

@@ -6,6 +6,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.client.Profile;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.job.JobPhase;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.Endpoint;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -115,21 +117,26 @@ final class ClientExamplesIT {
         String two = Files.writeString(directory.resolve("two.txt"), "d e").toString();
         try (UnibusClient bob = UnibusClient.connect(node.http(), directory.resolve("bob.seed"))) {
             HistoryPolicy history = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
-            BusRoom room = bob.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withHistory(history));
+            BusRoom room = bob.createRoom(Optional.empty(), RoomPolicy.DEFAULT.withQueue(history));
             room.invite(alice);
             CountDownLatch submitted = new CountDownLatch(2);
-            room.subscribe(message -> submitted.countDown());
+            CountDownLatch gone = new CountDownLatch(1);
+            room.jobs().work("summarize", job -> {
+                submitted.countDown();
+                gone.await();
+                job.reply(job.text().split(" ", -1).length + " words");
+            });
             Example killed = example("Orchestrator", "alice.seed", room.id().value(), one, two);
             assertThat(submitted.await(LIMIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             assertThat(killed.process().destroyForcibly().waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS))
                     .isTrue();
 
-            room.jobs().work("summarize", job -> job.reply(job.text().split(" ", -1).length + " words"));
+            gone.countDown();
             String printed = example("Orchestrator", "alice.seed", room.id().value(), one, two)
                     .await();
 
             assertThat(printed.lines()).containsExactly(one + ": 3 words", two + ": 2 words");
-            assertThat(room.jobs().list()).hasSize(2);
+            assertThat(room.jobs().list(EnumSet.allOf(JobPhase.class), 10)).hasSize(2);
         }
         assertThat(Files.readAllLines(EXAMPLES.resolve("Orchestrator.java"))).hasSizeLessThan(40);
     }

@@ -3,6 +3,7 @@ package io.unibus.cli.call;
 import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,6 +23,7 @@ final class BackendHandler {
     private final Consumer<String> operator;
     private final Duration patience;
     private final CountDownLatch stopping = new CountDownLatch(1);
+    private final RunningAttempts attempts = new RunningAttempts();
 
     BackendHandler(ServiceBackend backend, Consumer<String> operator) {
         this(backend, operator, PATIENCE);
@@ -39,6 +41,11 @@ final class BackendHandler {
         stopping.countDown();
     }
 
+    /** Ends the running jobs of a queue. Each is handed back as soon as its processes are gone. */
+    void endGrace() {
+        attempts.interruptAll();
+    }
+
     void answer(IncomingCall call) throws IOException, InterruptedException {
         ServiceTask task = ServiceTask.of(call);
         try {
@@ -52,25 +59,69 @@ final class BackendHandler {
         }
     }
 
+    /** Does a job of a room with history, where a failure is permanent. */
     void work(IncomingJob job) throws IOException, InterruptedException {
         try {
-            job.reply(MessageType.BYTES, runWhenUp(job));
+            job.reply(MessageType.BYTES, runWhenUp(job, false));
         } catch (BackendDownException e) {
             leave(job, e);
         } catch (CallException e) {
             if (!stopping.await(SIGNAL_LAG_MILLIS, TimeUnit.MILLISECONDS)) {
-                tell(ServiceTask.of(job), "has failed", e);
+                tell(ServiceTask.of(job, false), "has failed", e);
                 throw e;
             }
             leave(job, e);
         }
     }
 
+    /** Does a job of a queue. A failure that the stop may have caused costs no attempt. */
+    void workInQueue(IncomingJob job) throws IOException, InterruptedException {
+        ServiceTask task = ServiceTask.of(job, true);
+        try {
+            job.reply(MessageType.BYTES, runWithinGrace(job));
+        } catch (JobFailureException e) {
+            tell(task, e.delay().isPresent() ? "has failed in attempt " + job.attempt() : "has failed permanently", e);
+            throw e;
+        } catch (CallException | IOException | InterruptedException e) {
+            if (job.isCancelled()) {
+                tell(task, "was stopped", job.cancellation().orElseThrow());
+                throw e;
+            }
+            if (!stopping.await(SIGNAL_LAG_MILLIS, TimeUnit.MILLISECONDS)) {
+                tell(task, "has failed in attempt " + job.attempt(), e);
+                throw forSubmitter(e);
+            }
+            job.handBack();
+            operator.accept(task.describe() + " is handed back to the queue");
+        }
+    }
+
+    private byte[] runWithinGrace(IncomingJob job) throws IOException, InterruptedException {
+        attempts.enter();
+        try {
+            return runWhenUp(job, true);
+        } catch (CallException e) {
+            boolean wouldRecur =
+                    e.code().equals(CallException.TOO_LARGE) || e.code().equals(HttpBackend.BAD_REQUEST);
+            throw wouldRecur ? JobFailureException.permanent(e.code(), String.valueOf(e.getMessage())) : e;
+        } finally {
+            attempts.leave();
+        }
+    }
+
+    /** Returns a failure without details of this machine. */
+    private static CallException forSubmitter(Exception failure) {
+        String text = failure instanceof BackendDownException
+                ? String.valueOf(failure.getMessage())
+                : failure.getClass().getName();
+        return failure instanceof CallException call ? call : new CallException(CallException.FAILED, text);
+    }
+
     /** Returns the result. Tries again while the backend is down, until the patience is over or the stop begins. */
-    private byte[] runWhenUp(IncomingJob job) throws IOException, InterruptedException {
+    private byte[] runWhenUp(IncomingJob job, boolean isInQueue) throws IOException, InterruptedException {
         long start = System.nanoTime();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
-            ServiceTask task = ServiceTask.of(job);
+            ServiceTask task = ServiceTask.of(job, isInQueue);
             JobOutput result = new JobOutput();
             try {
                 backend.run(task, result);
@@ -88,7 +139,7 @@ final class BackendHandler {
 
     private void leave(IncomingJob job, Exception reason) {
         job.giveUp();
-        tell(ServiceTask.of(job), "is left to its next attempt", reason);
+        tell(ServiceTask.of(job, false), "is left to its next attempt", reason);
     }
 
     private void tell(ServiceTask task, String fate, Exception reason) {

@@ -36,6 +36,11 @@ public abstract class BusRoomCommand extends PeerCommand {
         return rekeys.applyTo(bus(identity, notices)).connect();
     }
 
+    /** Returns the room as it was typed. */
+    protected final String roomName() {
+        return roomName;
+    }
+
     protected final BusRoom roomIn(UnibusClient bus) {
         return bus.room(roomName);
     }

@@ -1,6 +1,7 @@
 package io.unibus.cli.call;
 
 import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.HeaderOption;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.terminal.ExitHook;
 import io.unibus.cli.terminal.PipeWatcher;
@@ -13,10 +14,11 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IExitCodeGenerator;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code unibus call}: calls a service, and prints its reply as it arrives. */
@@ -61,11 +63,8 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
             description = "Take a worker only from this member, by endpoint or signed name; repeatable. Default: any.")
     private List<String> workers = List.of();
 
-    @Option(
-            names = {"-H", "--header"},
-            paramLabel = "NAME:VALUE",
-            description = "A header of the call; repeatable.")
-    private List<String> headers = List.of();
+    @Mixin
+    private final HeaderOption headers = new HeaderOption();
 
     private ExitCode exitCode = ExitCode.OK;
 
@@ -83,12 +82,8 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
 
     private CallRequest request() {
         CallRequest request = CallRequest.to(service).timeout(timeout);
-        for (String header : headers) {
-            String[] parts = header.split(":", 2);
-            if (parts.length < 2) {
-                throw new ParameterException(spec.commandLine(), "--header: it must be like accept:text/plain");
-            }
-            request = request.header(parts[0], parts[1].strip());
+        for (Map.Entry<String, String> header : headers.entries()) {
+            request = request.header(header.getKey(), header.getValue());
         }
         return words.isEmpty() ? request : request.text(String.join(" ", words));
     }

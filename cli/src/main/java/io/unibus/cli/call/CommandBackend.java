@@ -1,6 +1,7 @@
 package io.unibus.cli.call;
 
 import io.unibus.client.CallException;
+import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.protocol.chain.MemberName;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
@@ -24,7 +26,8 @@ final class CommandBackend implements ServiceBackend {
     private static final Logger log = LoggerFactory.getLogger(CommandBackend.class);
     private static final int PIECE_BYTES = 64 * 1024;
     private static final Duration OUTPUT_PATIENCE = Duration.ofSeconds(10);
-    private static final Pattern TASK_VARIABLE = Pattern.compile("CALL_HEADER_.*|JOB_ID|JOB_ATTEMPT");
+    private static final Pattern TASK_VARIABLE =
+            Pattern.compile("CALL_HEADER_.*|JOB_ID|JOB_ATTEMPT|" + AttemptSocket.VARIABLE);
 
     private final List<String> words;
     private final Duration outputPatience;
@@ -42,8 +45,27 @@ final class CommandBackend implements ServiceBackend {
 
     @Override
     public void run(ServiceTask task, OutputStream reply) throws IOException, InterruptedException {
+        if (!task.isInQueue()) {
+            runProcess(task, Optional.empty(), reply);
+            return;
+        }
+        try (AttemptSocket socket = openSocket(task.job().orElseThrow())) {
+            try {
+                runProcess(task, Optional.of(socket), reply);
+            } catch (CallException e) {
+                throw socket.verdict().getNow(e);
+            }
+            if (socket.verdict().isDone()) { // the command has trapped its signal, and exited with 0
+                throw socket.verdict().join();
+            }
+        }
+    }
+
+    private void runProcess(ServiceTask task, Optional<AttemptSocket> socket, OutputStream reply)
+            throws IOException, InterruptedException {
         try (OutputPipe pipe = openPipe()) {
-            ProcessTree tree = start(task, pipe);
+            ProcessTree tree = start(task, socket, pipe);
+            var unused = socket.map(open -> open.verdict().thenRun(tree::end));
             running.add(tree);
             try (tree) {
                 pipe.detach();
@@ -77,16 +99,25 @@ final class CommandBackend implements ServiceBackend {
         }
     }
 
-    private ProcessTree start(ServiceTask task, OutputPipe pipe) throws BackendDownException {
+    private static AttemptSocket openSocket(IncomingJob job) throws BackendDownException {
         try {
-            return ProcessTree.startUntilClosed(words, environment -> describe(task, environment), pipe.sink());
+            return AttemptSocket.open(job);
+        } catch (IOException e) {
+            throw new BackendDownException("the worker cannot create a socket in its temporary directory", e);
+        }
+    }
+
+    private ProcessTree start(ServiceTask task, Optional<AttemptSocket> socket, OutputPipe pipe)
+            throws BackendDownException {
+        try {
+            return ProcessTree.startUntilClosed(words, environment -> describe(task, socket, environment), pipe.sink());
         } catch (IOException e) {
             throw new BackendDownException("the worker cannot start its command", e);
         }
     }
 
     /** Sets the variables of a task. The prefix keeps a caller's headers from variables such as {@code PATH}. */
-    private static void describe(ServiceTask task, Map<String, String> environment) {
+    private static void describe(ServiceTask task, Optional<AttemptSocket> socket, Map<String, String> environment) {
         environment.keySet().removeIf(TASK_VARIABLE.asMatchPredicate());
         environment.put("CALL_SERVICE", task.service());
         environment.put("CALLER_ENDPOINT", task.caller().nkey());
@@ -94,9 +125,11 @@ final class CommandBackend implements ServiceBackend {
         task.headers()
                 .forEach((name, value) -> environment.put(
                         "CALL_HEADER_" + name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z0-9]", "_"), value));
+        socket.ifPresent(
+                open -> environment.put(AttemptSocket.VARIABLE, open.path().toString()));
         task.job().ifPresent(attempt -> {
-            environment.put("JOB_ID", attempt.jobId());
-            environment.put("JOB_ATTEMPT", Integer.toString(attempt.number()));
+            environment.put("JOB_ID", attempt.id());
+            environment.put("JOB_ATTEMPT", Integer.toString(attempt.attempt()));
         });
     }
 

@@ -14,15 +14,19 @@ import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
 /** Sends one request to one HTTP server for each task, and streams the response back. Follows no redirect and uses no proxy. */
 final class HttpBackend implements ServiceBackend {
-    private static final String BAD_REQUEST = "bad-request";
+    static final String BAD_REQUEST = "bad-request";
+
     private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
     /** A shorter body is sent with its length, since simple servers do not read chunks. */
     private static final int WHOLE_BODY_BYTES = 1 << 20;
@@ -46,9 +50,19 @@ final class HttpBackend implements ServiceBackend {
 
     @Override
     public void run(ServiceTask task, OutputStream reply) throws IOException, InterruptedException {
-        int status = exchange(request(task), reply);
+        HttpResponse<Void> response = exchange(
+                request(task),
+                head -> task.isInQueue() && head.statusCode() / 100 != 2
+                        ? BodySubscribers.discarding()
+                        : BodySubscribers.ofByteArrayConsumer(piece -> piece.ifPresent(bytes -> write(bytes, reply))));
+        int status = response.statusCode();
         if (status / 100 != 2) {
-            throw new CallException("http-" + status, "the server has answered with status " + status);
+            throw task.isInQueue()
+                    ? HttpFailures.inQueue(
+                            status,
+                            response.headers().firstValue("Retry-After"),
+                            Clock.systemUTC().instant())
+                    : HttpFailures.of(status);
         }
     }
 
@@ -81,8 +95,8 @@ final class HttpBackend implements ServiceBackend {
                         "Caller-Name",
                         URLEncoder.encode(name.value(), StandardCharsets.UTF_8).replace("+", "%20")));
         task.job()
-                .ifPresent(attempt -> request.header("Job-Id", attempt.jobId())
-                        .header("Job-Attempt", Integer.toString(attempt.number())));
+                .ifPresent(attempt -> request.header("Job-Id", attempt.id())
+                        .header("Job-Attempt", Integer.toString(attempt.attempt())));
     }
 
     private static BodyPublisher publisher(InputStream body) throws IOException {
@@ -92,13 +106,11 @@ final class HttpBackend implements ServiceBackend {
                 : BodyPublishers.ofInputStream(() -> new SequenceInputStream(new ByteArrayInputStream(start), body));
     }
 
-    /** Returns the status. The response is pushed to the reply, since its stream would ignore an interrupt in Java 17. */
-    private int exchange(HttpRequest request, OutputStream reply) throws BackendDownException, InterruptedException {
+    /** Sends a request. The response is pushed to its handler, since its stream would ignore an interrupt in Java 17. */
+    private HttpResponse<Void> exchange(HttpRequest request, BodyHandler<Void> body)
+            throws BackendDownException, InterruptedException {
         try {
-            return http.send(
-                            request,
-                            BodyHandlers.ofByteArrayConsumer(piece -> piece.ifPresent(bytes -> write(bytes, reply))))
-                    .statusCode();
+            return http.send(request, body);
         } catch (ConnectException | HttpConnectTimeoutException e) {
             throw new BackendDownException("the worker cannot reach its server", e);
         } catch (IOException e) {

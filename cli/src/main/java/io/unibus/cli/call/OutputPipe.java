@@ -14,7 +14,9 @@ import java.util.concurrent.TimeUnit;
  * A named pipe for the output of a command, which ends when its last writer closes it. The JDK closes its own pipe when the
  * command exits, and so loses what the command's children write later. Closed by whoever opened it.
  */
-final class OutputPipe implements Closeable {
+public final class OutputPipe implements Closeable {
+    static final String DIRECTORY_ADVICE = "specify another directory with UNIBUS_JAVA_OPTS=-Djava.io.tmpdir=DIR";
+
     private static final long MKFIFO_LIMIT_SECONDS = 30;
     private static final String NAME = "output";
 
@@ -30,7 +32,7 @@ final class OutputPipe implements Closeable {
         this.source = source;
     }
 
-    static OutputPipe open() throws IOException, InterruptedException {
+    public static OutputPipe open() throws IOException, InterruptedException {
         Path directory = createPrivateDirectory();
         Path file = directory.resolve(NAME);
         try {
@@ -48,7 +50,7 @@ final class OutputPipe implements Closeable {
         }
     }
 
-    private static Path createPrivateDirectory() throws IOException {
+    static Path createPrivateDirectory() throws IOException {
         Path usual = Path.of(System.getProperty("java.io.tmpdir")).toAbsolutePath();
         Path memory = Path.of("/dev/shm"); // writable even in a read-only container
         return Files.createTempDirectory(
@@ -62,8 +64,7 @@ final class OutputPipe implements Closeable {
                 .start();
         try {
             if (!mkfifo.waitFor(MKFIFO_LIMIT_SECONDS, TimeUnit.SECONDS) || mkfifo.exitValue() != 0) {
-                throw new IOException("mkfifo cannot create " + file
-                        + ": specify another directory with UNIBUS_JAVA_OPTS=-Djava.io.tmpdir=DIR");
+                throw new IOException("mkfifo cannot create " + file + ": " + DIRECTORY_ADVICE);
             }
         } finally {
             mkfifo.destroyForcibly()
@@ -74,16 +75,16 @@ final class OutputPipe implements Closeable {
     }
 
     /** Returns the writing end, which can be used until {@link #detach}. */
-    Redirect sink() {
+    public Redirect sink() {
         return Redirect.to(directory.resolve(NAME).toFile());
     }
 
-    ReadableByteChannel source() {
+    public ReadableByteChannel source() {
         return source;
     }
 
     /** Leaves the writing end to the processes that have it, and removes the pipe's name. */
-    void detach() throws IOException {
+    public void detach() throws IOException {
         bothEnds.close();
         delete(directory);
     }

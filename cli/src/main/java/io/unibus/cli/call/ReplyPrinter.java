@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Writes a reply as it arrives: unchanged into a file or pipe, and with control characters escaped to a terminal. Not thread-safe. */
-final class ReplyPrinter {
+public final class ReplyPrinter {
     private final PrintStream out;
     private final boolean isTerminal;
     /** The start of a character or line break whose end has not arrived. */
@@ -22,6 +22,13 @@ final class ReplyPrinter {
 
     static ReplyPrinter toStandardOutput() {
         return new ReplyPrinter(System.out, TerminalProbe.isTerminal(TerminalProbe.OUTPUT));
+    }
+
+    /** Writes a complete value to standard output. A lost output is reported when the program ends. */
+    public static void printWhole(byte[] bytes) {
+        ReplyPrinter printer = toStandardOutput();
+        boolean unused = printer.print(bytes, bytes.length);
+        printer.finish();
     }
 
     boolean isTerminal() {

@@ -1,6 +1,7 @@
 package io.unibus.cli.call;
 
 import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.ProcessSignals;
 import io.unibus.client.BusRoom;
@@ -9,6 +10,7 @@ import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.call.ServiceOffer.StartRate;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
@@ -28,7 +30,10 @@ import picocli.CommandLine.Parameters;
             "",
             "Each call starts COMMAND without a shell: the body is its input, its output streams back, and an exit"
                     + " code other than 0 is a failure. CALLER_ENDPOINT and CALLER_NAME tell who calls. When the"
-                    + " call ends, so do all processes that it has started."
+                    + " call ends, so do all processes that it has started.",
+            "",
+            "In a queue, a job whose command fails is retried. The command can use `unibus job step`, `sleep`,"
+                    + " `progress` and `fail`. Jobs that still run after --grace are handed back at no cost of an attempt."
         },
         footer = {
             "",
@@ -41,6 +46,8 @@ import picocli.CommandLine.Parameters;
 public final class ServeCommand extends BusRoomCommand {
     /** The time after which a wait for running calls looks for a second signal. */
     private static final Duration SIGNAL_CHECK = Duration.ofMillis(100);
+    /** Longer than it takes to end the processes of a command. */
+    private static final Duration HAND_BACK_LIMIT = Duration.ofSeconds(10);
 
     @Parameters(index = "1", paramLabel = "SERVICE", description = "The name that callers use.")
     @SuppressWarnings("NullAway.Init") // set by picocli
@@ -76,6 +83,14 @@ public final class ServeCommand extends BusRoomCommand {
     @Option(names = "--jobs", description = "Work on the jobs of `unibus job submit`, instead of calls.")
     private boolean jobs;
 
+    @Option(
+            names = "--rate-limit",
+            paramLabel = "N/TIME",
+            converter = TimeConverters.ToRate.class,
+            description =
+                    "With --jobs in a queue: start at most this many jobs over all workers, like 10/s or 500/15m.")
+    private @Nullable StartRate rateLimit;
+
     @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
     private String description = "";
 
@@ -90,9 +105,7 @@ public final class ServeCommand extends BusRoomCommand {
 
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
-        ServiceOffer offer = ServiceOffer.named(service)
-                .description(description)
-                .concurrency((int) Math.min(concurrency, Integer.MAX_VALUE));
+        ServiceOffer offer = offer();
         StderrNotices notices = notices();
         try (ServiceBackend backend = backend()) {
             BackendHandler handler = new BackendHandler(backend, notices::tell);
@@ -103,15 +116,24 @@ public final class ServeCommand extends BusRoomCommand {
                     loss.set(reason);
                     bus.stop();
                 });
-                ServiceHandle offered =
-                        jobs ? room.jobs().work(limited, handler::work) : room.serve(limited, handler::answer);
-                serve(bus, room, offered, handler, notices);
+                serve(bus, room, limited, handler, notices);
                 RuntimeException reason = loss.get();
                 if (reason != null) {
                     throw reason;
                 }
             });
         }
+    }
+
+    private ServiceOffer offer() {
+        if (rateLimit != null && !jobs) {
+            throw new ParameterException(
+                    spec.commandLine(), "--rate-limit is for the jobs of a queue: give --jobs too");
+        }
+        ServiceOffer offer = ServiceOffer.named(service)
+                .description(description)
+                .concurrency((int) Math.min(concurrency, Integer.MAX_VALUE));
+        return rateLimit == null ? offer : offer.rateLimit(rateLimit.starts(), rateLimit.period());
     }
 
     private ServiceBackend backend() {
@@ -127,7 +149,7 @@ public final class ServeCommand extends BusRoomCommand {
 
     /** Serves until a signal comes or the room is lost. */
     private void serve(
-            UnibusClient bus, BusRoom room, ServiceHandle offered, BackendHandler handler, StderrNotices notices) {
+            UnibusClient bus, BusRoom room, ServiceOffer offer, BackendHandler handler, StderrNotices notices) {
         for (String signal : List.of("TERM", "INT")) {
             ProcessSignals.handle(signal, () -> {
                 signals.incrementAndGet();
@@ -135,6 +157,10 @@ public final class ServeCommand extends BusRoomCommand {
                 bus.stop();
             });
         }
+        boolean isQueue = jobs && room.jobs().isQueue();
+        ServiceHandle offered = jobs
+                ? room.jobs().work(offer, isQueue ? handler::workInQueue : handler::work)
+                : room.serve(offer, handler::answer);
         err().println("serving " + service + " in " + room.subject().value());
         err().flush();
         bus.run();
@@ -145,6 +171,10 @@ public final class ServeCommand extends BusRoomCommand {
                     () -> notices.tell(
                             "finishing what runs, for at most " + grace.toSeconds() + " s; Ctrl-C cuts that short"));
             awaitIdle(offered);
+            if (isQueue) {
+                handler.endGrace();
+                boolean unused = offered.awaitIdle(HAND_BACK_LIMIT);
+            }
         }
     }
 

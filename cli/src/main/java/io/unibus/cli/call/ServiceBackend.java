@@ -1,6 +1,8 @@
 package io.unibus.cli.call;
 
 import io.unibus.client.CallException;
+import io.unibus.client.job.JobFailureException;
+import io.unibus.client.job.JobSleepException;
 import java.io.IOException;
 import java.io.OutputStream;
 
@@ -10,6 +12,8 @@ interface ServiceBackend extends AutoCloseable {
      * Does a task, and flushes each piece of the reply. An interrupt ends it.
      *
      * @throws CallException with what the caller is told; its cause, if any, is for the operator alone
+     * @throws JobFailureException in a queue, to say whether and when the job is tried again
+     * @throws JobSleepException in a queue, when the job sleeps
      * @throws BackendDownException when nothing was started
      * @throws IOException when the reply is not taken
      */

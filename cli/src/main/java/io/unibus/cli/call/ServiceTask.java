@@ -15,6 +15,7 @@ import java.util.Optional;
  *
  * @param caller the verified caller or submitter
  * @param headers chosen by the caller
+ * @param isInQueue whether it is a job of a queue, which has retries and steps
  * @param body throws when it is cut short
  */
 record ServiceTask(
@@ -22,29 +23,35 @@ record ServiceTask(
         Endpoint caller,
         Optional<MemberName> callerName,
         Map<String, String> headers,
-        Optional<Attempt> job,
+        Optional<IncomingJob> job,
+        boolean isInQueue,
         InputStream body) {
-    record Attempt(String jobId, int number) {}
-
     static ServiceTask of(IncomingCall call) {
         InstanceInfo caller = call.caller();
         return new ServiceTask(
-                call.service(), caller.endpoint(), caller.name(), call.headers(), Optional.empty(), call.input());
+                call.service(),
+                caller.endpoint(),
+                caller.name(),
+                call.headers(),
+                Optional.empty(),
+                false,
+                call.input());
     }
 
-    static ServiceTask of(IncomingJob job) {
+    static ServiceTask of(IncomingJob job, boolean isInQueue) {
         return new ServiceTask(
                 job.service(),
                 job.submitter(),
                 job.submitterName(),
-                Map.of(),
-                Optional.of(new Attempt(job.id(), job.attempt())),
+                job.headers(),
+                Optional.of(job),
+                isInQueue,
                 new ByteArrayInputStream(job.bytes()));
     }
 
     /** Returns its kind and its caller, for the operator. */
     String describe() {
-        return job.map(attempt -> "job " + attempt.jobId()).orElse("a call") + " of "
+        return job.map(attempt -> "job " + attempt.id()).orElse("a call") + " of "
                 + callerName.map(MemberName::value).orElse(caller.nkey());
     }
 }

@@ -8,13 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The standard input of this process, as the source of a body. */
-final class StandardInput {
+public final class StandardInput {
     private static final Path PATH = Path.of("/dev/fd/0");
 
     private StandardInput() {}
 
     /** Returns it, or an empty stream if it is closed. Tells a person at a terminal that it is awaited. */
-    static InputStream open(PrintWriter err) {
+    public static InputStream open(PrintWriter err) {
         if (TerminalProbe.isTerminal(TerminalProbe.INPUT)) {
             err.println("unibus: reading the body from the terminal; Ctrl-D ends it");
             err.flush();

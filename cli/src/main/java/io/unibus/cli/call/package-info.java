@@ -1,4 +1,4 @@
-/** The commands for calls, presence and jobs. They use only the public API of the client. */
+/** The commands for calls, presence and services. They use only the public API of the client. */
 @NullMarked
 package io.unibus.cli.call;
 

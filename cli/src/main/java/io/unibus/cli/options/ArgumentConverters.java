@@ -174,7 +174,7 @@ public final class ArgumentConverters {
         };
     }
 
-    private static Duration parseAge(String text, String expected) {
+    static Duration parseAge(String text, String expected) {
         try {
             return HistoryPolicy.parseAge(text);
         } catch (MalformedException e) {
@@ -182,7 +182,7 @@ public final class ArgumentConverters {
         }
     }
 
-    private static <T> T convertOrRefuse(java.util.function.Supplier<T> value) {
+    static <T> T convertOrRefuse(java.util.function.Supplier<T> value) {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {

@@ -92,8 +92,10 @@ final class BacklogReader implements AutoCloseable {
         Optional<RoomMessage> last = Optional.empty();
         try (MessageHistory history = room.history(start.from())) {
             Iterator<RoomMessage> messages = history.iterator();
-            for (long left = printer.remaining(); left > 0 && messages.hasNext(); left--) {
+            long left = printer.remaining();
+            while (left > 0 && messages.hasNext()) {
                 last = Optional.of(messages.next());
+                left -= MessagePrinter.isShown(last.get()) ? 1 : 0;
             }
         }
         return last;

@@ -4,6 +4,7 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.From;
 import io.unibus.client.RoomMessage;
 import io.unibus.client.RoomSubscription;
+import io.unibus.protocol.frame.MessageType;
 import java.io.PrintStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -19,6 +20,8 @@ final class MessagePrinter {
         TIMED_OUT,
         OUTPUT_CLOSED
     }
+
+    private static final MessageType QUEUE_RECORDS = new MessageType("unibus/queue");
 
     private final PrintStream out;
     private final OutputFormat format;
@@ -42,6 +45,9 @@ final class MessagePrinter {
         if (end.isDone()) {
             return false;
         }
+        if (!isShown(message)) {
+            return true;
+        }
         out.writeBytes(format.render(room.subject(), message));
         if (out.checkError()) {
             outputClosed();
@@ -52,6 +58,11 @@ final class MessagePrinter {
             end.complete(End.DONE);
         }
         return true;
+    }
+
+    /** Returns false for the records of a queue, which are neither printed nor counted. */
+    static boolean isShown(RoomMessage message) {
+        return !message.type().equals(QUEUE_RECORDS);
     }
 
     /** Ends printing. Waits for a message that is being printed, which may be the last one that was asked for. */

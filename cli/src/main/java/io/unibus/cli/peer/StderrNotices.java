@@ -3,6 +3,7 @@ package io.unibus.cli.peer;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.ClientListener;
 import io.unibus.client.MessageLoss;
@@ -13,6 +14,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.chain.ChainMember;
 import java.io.PrintWriter;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -100,6 +102,14 @@ public final class StderrNotices implements ClientListener {
                 + " `unibus room rekey " + room + "`");
     }
 
+    @Override
+    public void onFalseCheckpoint(RoomId room, Optional<Endpoint> author) {
+        tell("queue " + room + " has a false checkpoint, which can drop jobs or run them again: "
+                + author.map(member -> "an owner should remove its author with `unibus room remove " + room + " "
+                                + member + "`")
+                        .orElse("its author is unknown, so tell the owners and the operator of the node"));
+    }
+
     private static String describe(ChainMember member) {
         return member.endpoint()
                 + member.name().map(name -> " (" + name.value() + ")").orElse("");
@@ -107,7 +117,10 @@ public final class StderrNotices implements ClientListener {
 
     @Override
     public void onHandlerFailed(RoomId room, Throwable failure) {
-        tell("a message was not shown: " + failure);
+        tell(
+                failure instanceof CallException task
+                        ? task.getMessage() + " (" + task.code() + ")"
+                        : "a message was not shown: " + failure);
     }
 
     /** Prints nothing: an invitation also comes for the room that the command is joining. */

@@ -14,13 +14,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Reads text that may begin with a byte order mark, as editors and shells on Windows write it. */
-final class TextInput {
+public final class TextInput {
     private static final byte[] UTF_8_MARK = "\ufeff".getBytes(StandardCharsets.UTF_8);
 
     private TextInput() {}
 
     /** Returns the text after a mark as UTF-8. Without a mark, the bytes stay as they are. Waits for the first byte. */
-    static InputStream open(InputStream bytes) throws IOException {
+    public static InputStream open(InputStream bytes) throws IOException {
         InputStream input = new BufferedInputStream(bytes);
         input.mark(UTF_8_MARK.length);
         if (input.read() < 0) {

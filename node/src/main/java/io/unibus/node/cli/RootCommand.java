@@ -1,7 +1,6 @@
 package io.unibus.node.cli;
 
 import io.unibus.cli.call.CallCommand;
-import io.unibus.cli.call.JobCommand;
 import io.unibus.cli.call.ServeCommand;
 import io.unibus.cli.call.WhoCommand;
 import io.unibus.cli.gateway.ChatCommand;
@@ -9,6 +8,7 @@ import io.unibus.cli.gateway.GatewayCommand;
 import io.unibus.cli.invite.InviteCommand;
 import io.unibus.cli.invite.JoinCommand;
 import io.unibus.cli.invite.LocalInvitations;
+import io.unibus.cli.job.JobCommand;
 import io.unibus.cli.mcp.McpCommand;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.BaseCommand;
@@ -267,7 +267,9 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
         if (e instanceof StoreException
                 || e instanceof OutboxFullException
                 || (e instanceof ProblemException problem
-                        && (problem.status() == 503 || problem.hasCode("too-many-changes")))) {
+                        && (problem.status() == 503
+                                || problem.hasCode("too-many-changes")
+                                || problem.hasCode("queue-full")))) {
             return ExitCode.TRY_AGAIN;
         }
         return ExitCode.UNEXPECTED;

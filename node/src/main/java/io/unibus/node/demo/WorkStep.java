@@ -49,7 +49,7 @@ final class WorkStep {
         BusRoom queue = alice.client()
                 .createRoom(
                         Optional.empty(),
-                        RoomPolicy.DEFAULT.withHistory(
+                        RoomPolicy.DEFAULT.withQueue(
                                 new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES)));
         queue.invite(bob.endpoint(), bob.name());
         queue.invite(carol.endpoint(), carol.name());
@@ -58,7 +58,7 @@ final class WorkStep {
             stream(room);
             awaitTaken(job, worker);
         }
-        screen.say("In a room with history, a process of Carol takes the job \"cook soup\", and is killed.");
+        screen.say("In a queue, a process of Carol takes the job \"cook soup\", and is killed.");
         finish(job, bob.client().room(queue.id()));
     }
 

@@ -7,6 +7,7 @@ import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
@@ -26,7 +27,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** A node with the room {@code team} of Alice and Bob, a client of each, and their commands. Closing it ends all of them. */
 public final class ServiceScene implements AutoCloseable {
@@ -35,6 +38,8 @@ public final class ServiceScene implements AutoCloseable {
     public final BusRoom alice;
     public final BusRoom bob;
 
+    private final Supplier<UnibusClient> clientOfAlice;
+    private final Endpoint endpointOfBob;
     private final UnaryOperator<String> optionsOfPerson;
     private final Deque<Runnable> cleanups = new ArrayDeque<>();
 
@@ -45,6 +50,8 @@ public final class ServiceScene implements AutoCloseable {
         List<BusRoom> room = bus.room("team", "Alice", "Bob");
         alice = room.get(0);
         bob = room.get(1);
+        clientOfAlice = () -> bus.connect("Alice");
+        endpointOfBob = bus.profile("Bob").identity().endpoint();
         Map<String, Path> profiles = Map.of(
                 "alice", bus.profile("Alice").file(), "bob", bus.profile("Bob").file());
         optionsOfPerson = person -> "--profile " + profiles.get(person);
@@ -60,6 +67,8 @@ public final class ServiceScene implements AutoCloseable {
         alice = owner.createRoom(Optional.of(new Subject("team")), policy, Optional.of(new MemberName("Alice")));
         alice.invite(guest.endpoint(), "Bob");
         bob = guest.room(alice.id());
+        clientOfAlice = () -> owner;
+        endpointOfBob = guest.endpoint();
         optionsOfPerson = person -> "--url " + node.http() + " --identity " + directory.resolve(person + ".seed");
     }
 
@@ -72,9 +81,20 @@ public final class ServiceScene implements AutoCloseable {
         return client;
     }
 
+    /** Creates a queue of Alice and Bob, and returns it as Alice's client has it. */
+    public BusRoom queue(String subject, long bytes) {
+        RoomPolicy policy = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(1), bytes));
+        BusRoom queue = clientOfAlice
+                .get()
+                .createRoom(Optional.of(new Subject(subject)), policy, Optional.of(new MemberName("Alice")));
+        queue.invite(endpointOfBob, "Bob");
+        return queue;
+    }
+
     /** Runs a command in this process. */
-    public CommandRun run(String person, String words) {
-        return CommandRun.of(words(person, words));
+    public CommandRun run(String person, String words, String... more) {
+        return CommandRun.of(
+                Stream.concat(words(person, words).stream(), Stream.of(more)).toList());
     }
 
     /** Starts a command as a process. */
@@ -83,7 +103,7 @@ public final class ServiceScene implements AutoCloseable {
     }
 
     /** Starts a command as the last arguments of another. */
-    Process startBy(List<String> launcher, String person, String words, String... more) throws IOException {
+    public Process startBy(List<String> launcher, String person, String words, String... more) throws IOException {
         List<String> command = new ArrayList<>(launcher);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx64m"));

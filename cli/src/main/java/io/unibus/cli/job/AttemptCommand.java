@@ -1,0 +1,133 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.call.AttemptMessage;
+import io.unibus.cli.call.AttemptMessage.Kind;
+import io.unibus.cli.call.AttemptSocket;
+import io.unibus.cli.options.BaseCommand;
+import io.unibus.cli.options.TimeConverters;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.client.CallException;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** A command for the script that {@code unibus serve --jobs} runs. It talks to that process, and needs no identity or node. */
+abstract class AttemptCommand extends BaseCommand {
+    /** Sends a request, and waits for the response or for the end of the attempt. */
+    final AttemptMessage ask(AttemptMessage request) {
+        String socket = System.getenv(AttemptSocket.VARIABLE);
+        if (socket == null || socket.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "this works only inside a command that `unibus serve --jobs` has started in a queue: "
+                            + AttemptSocket.VARIABLE + " is not set");
+        }
+        try (SocketChannel serve = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            request.writeTo(serve);
+            AttemptMessage response = AttemptMessage.readFrom(serve);
+            return switch (response.kind()) {
+                case MALFORMED -> throw new FatalException(ExitCode.USAGE, PrintableText.of(response.text()));
+                case ERROR -> throw new CallException(response.name(), response.text());
+                default -> response;
+            };
+        } catch (IOException e) {
+            throw new FatalException(
+                    ExitCode.UNAVAILABLE,
+                    "`unibus serve` does not respond at " + socket
+                            + ": the attempt has ended, or belongs to another user (" + e + ")",
+                    e);
+        }
+    }
+
+    @Command(
+            name = "progress",
+            description = "Inside a job: report how far it is.",
+            footer = {"", "Examples:", "  unibus job progress page 3 of 12"})
+    static final class Progress extends AttemptCommand {
+        @Parameters(
+                arity = "1..*",
+                paramLabel = "TEXT",
+                description = "At most 256 bytes, which `unibus job show` prints.")
+        private List<String> words = List.of();
+
+        @Override
+        public void run() {
+            ask(new AttemptMessage(Kind.PROGRESS, "", String.join(" ", words)));
+        }
+    }
+
+    @Command(
+            name = "sleep",
+            description = {
+                "Inside a job: free the worker for a time.",
+                "",
+                "This ends your script at no cost of an attempt. After that time the script runs again from its beginning, and this"
+                        + " command returns at once. So put the work before it into `unibus job step`."
+            },
+            footer = {"", "Examples:", "  unibus job sleep cool-off 1h"})
+    static final class Sleep extends AttemptCommand {
+        @Parameters(
+                index = "0",
+                paramLabel = "NAME",
+                description = "A name that no other step or sleep of the job has.")
+        private String name = "";
+
+        @Parameters(
+                index = "1",
+                paramLabel = "TIME",
+                converter = TimeConverters.ToDuration.class,
+                description = "How long, like 30s, 1h or 7d.")
+        private Duration time = Duration.ZERO;
+
+        @Override
+        public void run() {
+            ask(new AttemptMessage(Kind.SLEEP, name, time, ""));
+        }
+    }
+
+    @Command(
+            name = "fail",
+            description = {
+                "Inside a job: fail it permanently, or say when to try again.",
+                "",
+                "This ends your script. For a retry after the usual backoff, just exit with a code other than 0."
+            },
+            footer = {
+                "",
+                "Examples:",
+                "  unibus job fail --code no-such-user The account is deleted",
+                "  unibus job fail --retry-after 10m The quota is used up"
+            })
+    static final class Fail extends AttemptCommand {
+        @Parameters(arity = "1..*", paramLabel = "TEXT", description = "The reason, which each member can read.")
+        private List<String> words = List.of();
+
+        @Option(names = "--code", paramLabel = "CODE", description = "The code of the error. Default: failed.")
+        private String code = CallException.FAILED;
+
+        @Option(
+                names = "--retry-after",
+                paramLabel = "TIME",
+                converter = TimeConverters.ToDuration.class,
+                description = "Fail only this attempt. If the job has another, start it after this long.")
+        private @Nullable Duration retryAfter;
+
+        @Override
+        public void run() {
+            String text = String.join(" ", words);
+            ask(
+                    retryAfter == null
+                            ? new AttemptMessage(Kind.FAIL, code, text)
+                            : new AttemptMessage(Kind.RETRY_AFTER, code, retryAfter, text));
+        }
+    }
+}

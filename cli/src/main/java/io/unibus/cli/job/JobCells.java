@@ -1,0 +1,65 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobSchedule;
+import io.unibus.gateway.view.JsonViews;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.chain.MemberName;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** The values of a job as cells of a {@link TextTable}, which escapes them. */
+final class JobCells {
+    private JobCells() {}
+
+    static String state(JobInfo job) {
+        return withError(JsonViews.word(job.state()), job);
+    }
+
+    static String state(JobDetails job) {
+        return job.isCancelling() ? "running (cancelling)" : withError(JsonViews.word(job.phase()), job.info());
+    }
+
+    private static String withError(String state, JobInfo job) {
+        return state
+                + job.error()
+                        .filter(code -> !code.equals(state))
+                        .map(code -> " (" + code + ")")
+                        .orElse("");
+    }
+
+    static String attempts(JobInfo job) {
+        return job.attempts() + "/" + job.maxAttempts();
+    }
+
+    static String time(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    static String submitter(JobInfo job) {
+        return member(job.submitter(), job.submitterName());
+    }
+
+    static String worker(JobInfo job) {
+        return job.worker().map(worker -> member(worker, job.workerName())).orElse("-");
+    }
+
+    static String member(Endpoint endpoint, Optional<MemberName> name) {
+        return name.map(MemberName::value).orElse(endpoint.nkey());
+    }
+
+    /** Returns the next tick in the schedule's zone, or in UTC if this Java does not know that zone. */
+    static String nextTick(JobSchedule schedule) {
+        try {
+            return DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(schedule.next().atZone(ZoneId.of(schedule.zone())));
+        } catch (DateTimeException e) {
+            return time(schedule.next());
+        }
+    }
+}

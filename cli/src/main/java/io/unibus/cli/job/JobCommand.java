@@ -1,0 +1,39 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.options.BaseCommand;
+import picocli.CommandLine.Command;
+
+/** {@code unibus job}: groups the commands for jobs. */
+@Command(
+        name = "job",
+        description = {
+            "Submit, schedule and manage jobs, which wait in a queue until a worker does them.",
+            "",
+            "Create a queue with `unibus room create NAME --queue`, and start a worker with `unibus serve --jobs`."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            JobSubmitCommand.class,
+            JobListCommand.class,
+            JobShowCommand.class,
+            JobResultCommand.class,
+            JobChangeCommand.Cancel.class,
+            JobChangeCommand.Retry.class,
+            JobChangeCommand.Forget.class,
+            JobScheduleCommand.class,
+            JobSchedulesCommand.class,
+            JobUnscheduleCommand.class,
+            JobStatsCommand.class,
+            JobStepCommand.class,
+            AttemptCommand.Sleep.class,
+            AttemptCommand.Progress.class,
+            AttemptCommand.Fail.class
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus job submit queue ocr --wait < page.png",
+            "  unibus job list queue --state failed",
+            "  unibus job retry queue 3fa9c1"
+        })
+public final class JobCommand extends BaseCommand {}

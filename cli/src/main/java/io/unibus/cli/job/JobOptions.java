@@ -1,0 +1,101 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.call.StandardInput;
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.HeaderOption;
+import io.unibus.cli.options.TimeConverters;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.frame.MessageType;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code job submit} and {@code job schedule} share. */
+final class JobOptions {
+    static final String TOO_LONG = "a job has at most " + JobRequest.MAX_BYTES
+            + " bytes: submit a place to fetch them from, or use `unibus call`";
+
+    @Option(
+            names = "--priority",
+            paramLabel = "N",
+            description = "Jobs with a higher number start first; it may be negative. Default: 0.")
+    private int priority;
+
+    @Option(
+            names = "--group",
+            paramLabel = "KEY",
+            description = "Run the jobs of this group one at a time, in their order.")
+    private @Nullable String group;
+
+    @Option(
+            names = "--time-limit",
+            paramLabel = "TIME",
+            converter = TimeConverters.ToDuration.class,
+            description = "Stop each attempt after this long, like 5m. Default: no limit.")
+    private @Nullable Duration timeLimit;
+
+    @Option(
+            names = "--attempts",
+            paramLabel = "N",
+            converter = ArgumentConverters.ToCount.class,
+            description =
+                    "How often the job is tried. Outside a queue, only a lost worker leads to another attempt. Default: 5.")
+    private @Nullable Long attempts;
+
+    @Option(
+            names = "--backoff",
+            paramLabel = "TIME",
+            converter = TimeConverters.ToDuration.class,
+            description = "The delay after the first failed attempt. Later delays double, up to 1h. Default: 1s.")
+    private @Nullable Duration backoff;
+
+    @Option(
+            names = "--lease",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToHistoryAge.class,
+            description = "How long its worker may be silent before another takes the job. Default: 60s.")
+    private @Nullable Duration lease;
+
+    @Mixin
+    private final HeaderOption headers = new HeaderOption();
+
+    JobRequest requestTo(String service) {
+        JobRequest request = JobRequest.to(service).priority(priority);
+        request = group == null ? request : request.group(group);
+        request = timeLimit == null ? request : request.timeLimit(timeLimit);
+        request = attempts == null ? request : request.attempts((int) Math.min(attempts, Integer.MAX_VALUE));
+        request = backoff == null ? request : request.backoff(backoff);
+        request = lease == null ? request : request.lease(lease);
+        for (Map.Entry<String, String> header : headers.entries()) {
+            request = request.header(header.getKey(), header.getValue());
+        }
+        return request;
+    }
+
+    /** Sets the content to the words, or to standard input if there are none. */
+    static JobRequest withBody(JobRequest request, List<String> words, PrintWriter err) {
+        if (!words.isEmpty()) {
+            return request.text(String.join(" ", words));
+        }
+        try {
+            byte[] body = StandardInput.open(err).readNBytes(JobRequest.MAX_BYTES + 1);
+            if (body.length > JobRequest.MAX_BYTES) {
+                throw new FatalException(ExitCode.USAGE, TOO_LONG);
+            }
+            return request.bytes(MessageType.BYTES, body);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    static FatalException unreadable(IOException cause) {
+        return new FatalException(ExitCode.UNEXPECTED, "cannot read standard input: " + cause.getMessage(), cause);
+    }
+}

@@ -1,0 +1,80 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.call.BusRoomCommand;
+import io.unibus.cli.call.ReplyPrinter;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.client.Identity;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobResult;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.view.Content;
+import io.unibus.protocol.frame.MessageType;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A command about the jobs of one room. */
+abstract class JobRoomCommand extends BusRoomCommand {
+    static final String ID_HELP = "A job's id. In a queue, its first six or more characters are enough.";
+
+    /** Connects, and runs an action with the room's jobs. Closes the client afterwards. */
+    final void withJobs(Identity identity, Consumer<JobQueue> action) {
+        inRoom(identity, notices(), (bus, room) -> action.accept(room.jobs()));
+    }
+
+    final JobHandle find(JobQueue jobs, String id) {
+        return jobs.find(id)
+                .orElseThrow(() -> new FatalException(
+                        ExitCode.UNEXPECTED,
+                        "the room has no job '" + PrintableText.of(id) + "', or no longer has it: give "
+                                + (jobs.isQueue() ? "at least six characters of " : "") + "an id from "
+                                + commandText("list")));
+    }
+
+    /** Returns another command for this room, to be quoted in advice. */
+    final String commandText(String name, String... arguments) {
+        return "`" + ("unibus job " + name + " " + roomName() + " " + String.join(" ", arguments)).strip() + "`";
+    }
+
+    final void printJson(Json value) {
+        out().println(PrintableText.ofJson(value.toBytes()));
+    }
+
+    /** Waits for a job, and prints its result. */
+    final void printResult(JobHandle job, @Nullable Duration timeout, boolean asJson) {
+        JobResult result = await(job, timeout);
+        if (asJson) {
+            // The output of a command has no type, so any valid text is shown as text.
+            printJson(new Content(MessageType.TEXT, result.bytes())
+                    .toJson()
+                    .with("type", result.type().value())
+                    .with("id", job.id())
+                    .with("worker", result.worker().nkey())
+                    .with("attempt", result.attempt()));
+        } else {
+            ReplyPrinter.printWhole(result.bytes());
+        }
+    }
+
+    private static JobResult await(JobHandle job, @Nullable Duration timeout) {
+        CompletableFuture<JobResult> result = job.result().copy();
+        try {
+            return (timeout == null ? result : result.orTimeout(timeout.toSeconds(), TimeUnit.SECONDS)).join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof TimeoutException) {
+                throw new FatalException(
+                        ExitCode.TRY_AGAIN,
+                        "--timeout has passed; job " + job.id() + " stays, and `unibus job list` shows its state",
+                        e);
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : e;
+        }
+    }
+}

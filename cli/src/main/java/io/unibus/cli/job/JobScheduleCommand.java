@@ -1,0 +1,85 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.options.TimeConverters;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TerminalProbe;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSchedule;
+import io.unibus.gateway.view.JobViews;
+import java.time.ZoneId;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus job schedule}: stores a cron schedule. */
+@Command(
+        name = "schedule",
+        description = {
+            "Store a schedule that makes a job at each tick, in place of one with that name.",
+            "",
+            "The body is TEXT, or else standard input unless that is a terminal. Ticks that pass while no worker of the service"
+                    + " runs make one job together."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus job schedule queue weekly --cron '0 9 * * MON' --zone Europe/Berlin report sales"
+        })
+final class JobScheduleCommand extends JobRoomCommand {
+    @Parameters(index = "1", paramLabel = "NAME", description = "The name of the schedule.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String name;
+
+    @Parameters(index = "2", paramLabel = "SERVICE", description = "The service whose workers do the jobs.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String service;
+
+    @Parameters(
+            index = "3..*",
+            arity = "0..*",
+            paramLabel = "TEXT",
+            description = "The body; words are joined by a space.")
+    private List<String> words = List.of();
+
+    @Option(
+            names = "--cron",
+            required = true,
+            paramLabel = "LINE",
+            description = "Minute, hour, day, month and weekday, in quotes. Six fields begin with the second.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String cron;
+
+    @Option(
+            names = "--zone",
+            paramLabel = "ZONE",
+            converter = TimeConverters.ToZone.class,
+            description = "The time zone of the line, like Europe/Berlin. Default: UTC.")
+    private ZoneId zone = ZoneId.of("UTC");
+
+    @Mixin
+    private final JobOptions jobOptions = new JobOptions();
+
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Override
+    protected void run(Identity identity, ControlPlaneClient client) {
+        JobRequest empty = jobOptions.requestTo(service);
+        JobRequest request = words.isEmpty() && TerminalProbe.isTerminal(TerminalProbe.INPUT)
+                ? empty
+                : JobOptions.withBody(empty, words, err());
+        withJobs(identity, jobs -> {
+            JobSchedule schedule = jobs.schedule(name, cron, zone, request);
+            if (json.isSet()) {
+                printJson(JobViews.schedule(schedule));
+            } else {
+                out().println("schedule " + PrintableText.of(name) + " ticks next at " + JobCells.nextTick(schedule));
+            }
+        });
+    }
+}

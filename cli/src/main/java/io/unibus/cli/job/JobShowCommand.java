@@ -1,0 +1,92 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.call.ReplyPrinter;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.terminal.TextTable;
+import io.unibus.client.CallException;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.view.JobViews;
+import io.unibus.gateway.view.JsonViews;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus job show}: prints all that is known of one job. */
+@Command(
+        name = "show",
+        description = "Show a job with its progress, its steps and the error of each attempt.",
+        footer = {"", "Examples:", "  unibus job show queue 3fa9c1", "  unibus job show queue 3fa9c1 --body > page.png"
+        })
+final class JobShowCommand extends JobRoomCommand {
+    @Parameters(index = "1", paramLabel = "ID", description = ID_HELP)
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String id;
+
+    @Option(names = "--body", description = "Print only the body that was submitted.")
+    private boolean body;
+
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Override
+    protected void run(Identity identity, ControlPlaneClient client) {
+        if (body && json.isSet()) {
+            throw new ParameterException(spec.commandLine(), "--body and --json are two formats: give one of them");
+        }
+        withJobs(identity, jobs -> {
+            JobHandle job = find(jobs, id);
+            if (body) {
+                printBody(job);
+            } else if (json.isSet()) {
+                printJson(jobs.isQueue() ? JobViews.job(job.details()) : JsonViews.job(job.info()));
+            } else if (jobs.isQueue()) {
+                details(job.details()).print(out());
+            } else {
+                summary(job.info(), JobCells.state(job.info())).print(out());
+            }
+        });
+    }
+
+    private static void printBody(JobHandle job) {
+        JobRequest request = job.request()
+                .orElseThrow(() -> new CallException(
+                        CallException.EXPIRED, "job " + job.id() + " has ended, and the queue no longer has its body"));
+        ReplyPrinter.printWhole(request.body().bytes());
+    }
+
+    private static TextTable summary(JobInfo job, String state) {
+        TextTable table = new TextTable("JOB", job.id());
+        table.row("SERVICE", job.service());
+        table.row("STATE", state);
+        table.row("ATTEMPTS", JobCells.attempts(job));
+        table.row("SUBMITTED", JobCells.time(job.submitted()));
+        table.row("BY", JobCells.submitter(job));
+        table.row("WORKER", JobCells.worker(job));
+        job.key().ifPresent(key -> table.row("KEY", key));
+        return table;
+    }
+
+    private static TextTable details(JobDetails job) {
+        TextTable table = summary(job.info(), JobCells.state(job));
+        table.row("PRIORITY", job.priority());
+        job.group().ifPresent(group -> table.row("GROUP", group));
+        job.schedule().ifPresent(schedule -> table.row("SCHEDULE", schedule));
+        job.due().ifPresent(due -> table.row("DUE", JobCells.time(due)));
+        job.ended().ifPresent(ended -> table.row("ENDED", JobCells.time(ended)));
+        job.progress().ifPresent(progress -> table.row("PROGRESS", progress));
+        job.steps().forEach(step -> table.row("STEP", step));
+        job.errors()
+                .forEach(error -> table.row(
+                        "ATTEMPT " + error.attempt(),
+                        JobCells.time(error.time()) + " " + error.code()
+                                + (error.text().isEmpty() ? "" : ": " + error.text())));
+        return table;
+    }
+}

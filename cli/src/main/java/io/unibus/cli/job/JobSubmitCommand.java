@@ -1,0 +1,172 @@
+package io.unibus.cli.job;
+
+import io.unibus.cli.call.StandardInput;
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.JsonOption;
+import io.unibus.cli.options.TimeConverters;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.JsonViews;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus job submit}: stores a job, and may wait for its result. */
+@Command(
+        name = "submit",
+        description = {
+            "Store a job, and print its id. No worker needs to be present.",
+            "",
+            "The body is TEXT, or else standard input, of at most 896 KiB. Each member of the room can read it."
+                    + " If the queue is full, the exit code is 75."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus job submit --identity alice.seed queue build main",
+            "  unibus job submit queue ocr --key page-12 --wait < page.png",
+            "  unibus job submit queue remind --delay 10m --group chat-7 Tea is ready",
+            "  unibus job submit queue fetch --lines --key crawl-1 < urls.txt"
+        })
+final class JobSubmitCommand extends JobRoomCommand {
+    @Parameters(index = "1", paramLabel = "SERVICE", description = "The service whose workers do the job.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String service;
+
+    @Parameters(
+            index = "2..*",
+            arity = "0..*",
+            paramLabel = "TEXT",
+            description = "The body; words are joined by a space.")
+    private List<String> words = List.of();
+
+    @Option(names = "--wait", description = "Wait for the result, and print it instead of the id.")
+    private boolean wait;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToTimeout.class,
+            description = "With --wait: give up the wait after this long, with exit code 75. The job stays.")
+    private @Nullable Duration timeout;
+
+    @Option(
+            names = "--key",
+            paramLabel = "KEY",
+            description = "If you have submitted a job with this key, take that one instead.")
+    private @Nullable String key;
+
+    @Option(
+            names = "--lines",
+            description = "Submit each line of standard input that is not empty. Stop at the first that is refused."
+                    + " With --key, equal lines make one job, so the command can be repeated.")
+    private boolean lines;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "TIME",
+            converter = TimeConverters.ToDuration.class,
+            description = "Start no earlier than after this long, like 10m.")
+    private @Nullable Duration delay;
+
+    @Option(
+            names = "--at",
+            paramLabel = "TIME",
+            converter = TimeConverters.ToInstant.class,
+            description =
+                    "Start no earlier than this, like 2030-01-31T09:00+01:00. Without an offset, it is local time.")
+    private @Nullable Instant at;
+
+    @Mixin
+    private final JobOptions jobOptions = new JobOptions();
+
+    @Mixin
+    private final JsonOption json = new JsonOption();
+
+    @Override
+    protected void run(Identity identity, ControlPlaneClient client) {
+        refuseIf(timeout != null && !wait, "--timeout limits --wait: give that too");
+        refuseIf(delay != null && at != null, "--delay and --at both say when the job starts: give one of them");
+        refuseIf(lines && !words.isEmpty(), "--lines reads standard input: leave out TEXT");
+        refuseIf(lines && wait, "--wait is for one job: pass the ids that --lines prints to `unibus job result`");
+        refuseIf(
+                lines && key != null && key.length() > LineSubmitter.LONGEST_KEY,
+                "with --lines, --key has at most " + LineSubmitter.LONGEST_KEY + " characters");
+        JobRequest request = lines ? request() : JobOptions.withBody(request(), words, err());
+        if (at != null && at.isBefore(Clock.systemUTC().instant())) {
+            notices().tell("--at " + at + " has passed, so the job is due at once");
+        }
+        withJobs(identity, lines ? jobs -> submitLines(jobs, request) : jobs -> submit(jobs, request));
+    }
+
+    private void refuseIf(boolean isWrong, String reason) {
+        if (isWrong) {
+            throw new ParameterException(spec.commandLine(), reason);
+        }
+    }
+
+    private JobRequest request() {
+        JobRequest request = jobOptions.requestTo(service);
+        request = key == null ? request : request.key(key);
+        request = delay == null ? request : request.delay(delay);
+        return at == null ? request : request.at(at);
+    }
+
+    private void submit(JobQueue jobs, JobRequest request) {
+        JobHandle job = jobs.submit(request);
+        if (job.isDuplicate()) {
+            notices().tell("this key belongs to an earlier job, so no new job was made" + retryAdvice(jobs, job));
+        }
+        if (wait) {
+            err().println("waiting for job " + job.id());
+            err().flush();
+            printResult(job, timeout, json.isSet());
+        } else {
+            printReceipt(job, Json.object());
+        }
+    }
+
+    private void submitLines(JobQueue jobs, JobRequest template) {
+        LineSubmitter submitter = new LineSubmitter(jobs, template, notices()::tell, (job, line) -> {
+            printReceipt(job, Json.object().with("line", line));
+            if (job.isDuplicate() && job.info().state() == JobInfo.State.FAILED) {
+                notices().tell("line " + line + " belongs to an earlier job" + retryAdvice(jobs, job));
+            }
+        });
+        submitter.submit(StandardInput.open(err()), () -> out().checkError() || System.out.checkError());
+    }
+
+    private void printReceipt(JobHandle job, JsonMap fields) {
+        if (json.isSet()) {
+            printJson(fields.with("id", job.id())
+                    .with("duplicate", job.isDuplicate())
+                    .with("state", JsonViews.word(job.info().state())));
+        } else {
+            out().println(job.id());
+        }
+    }
+
+    /** Returns how to run an earlier job again, or nothing unless it has failed. */
+    private String retryAdvice(JobQueue jobs, JobHandle job) {
+        if (job.info().state() != JobInfo.State.FAILED) {
+            return "";
+        }
+        return ". That job has failed: "
+                + (jobs.isQueue()
+                        ? commandText("retry", job.id()) + " runs it again, and `unibus job forget` frees its key"
+                        : "use another key to retry it");
+    }
+}

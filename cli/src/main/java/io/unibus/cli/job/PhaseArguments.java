@@ -1,0 +1,52 @@
+package io.unibus.cli.job;
+
+import io.unibus.client.job.JobPhase;
+import io.unibus.gateway.view.JsonViews;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Stack;
+import java.util.stream.Stream;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.TypeConversionException;
+
+/** Reads {@code --state failed} as {@code --phase failed}. With any other value, {@code --state} names the state directory. */
+final class PhaseArguments implements IParameterPreprocessor, ITypeConverter<JobPhase> {
+    static final String NAMES = "waiting, delayed, running, failed, done or cancelled";
+
+    @Override
+    public JobPhase convert(String text) {
+        return phase(text)
+                .orElseThrow(() -> new TypeConversionException("it must be " + NAMES + ", not '" + text + "'"));
+    }
+
+    @Override
+    public boolean preprocess(Stack<String> args, CommandSpec command, ArgSpec none, Map<String, Object> info) {
+        for (int i = args.size() - 1; i >= 0 && !args.get(i).equals("--"); i--) { // the first argument is on top
+            String[] option = args.get(i).split("=", 2);
+            String value = option.length == 2 ? option[1] : i > 0 ? args.get(i - 1) : "";
+            if (option[0].equals("--state")
+                    && isMereWord(value)
+                    && Stream.of(value.split(",", -1))
+                            .allMatch(word -> phase(word).isPresent())) {
+                args.set(i, args.get(i).replace("--state", "--phase"));
+            }
+        }
+        return false;
+    }
+
+    /** Returns whether a value neither looks like a path nor names an existing state directory. */
+    static boolean isMereWord(String value) {
+        return value.matches("[A-Za-z,]+") && !Files.isDirectory(Path.of(value, "rooms"));
+    }
+
+    private static Optional<JobPhase> phase(String word) {
+        return Stream.of(JobPhase.values())
+                .filter(phase -> JsonViews.word(phase).equals(word))
+                .findAny();
+    }
+}
