@@ -123,6 +123,16 @@ final class QueuePromisesTest {
     }
 
     @Test
+    void workerKeepsItsJobWhileOnlyItsRequestsFail() {
+        JobHandle job = scene.submit(JOB.group("one"));
+        scene.work(bob, MINUTE.multipliedBy(2));
+        bob.network.requestFailure = 1;
+
+        assertThat(job.await(MINUTE.multipliedBy(3)).attempt()).isEqualTo(1);
+        assertThat(scene.runs).containsExactly("bob 1");
+    }
+
+    @Test
     void stopLetsAShortJobFinish() {
         JobHandle job = scene.submit(JOB);
         scene.work(bob, MOMENT.plusSeconds(1));

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.ProblemException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.QueueStats;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
@@ -22,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -74,7 +78,10 @@ final class QueueIT {
         BusRoom room = queueOf(4);
         BulkSubmitException full =
                 assertThrows(BulkSubmitException.class, () -> room.jobs().submitAll(jobsOf(30, 200_000)));
-        assertThat(full.reason()).hasFieldOrPropertyWithValue("code", "queue-full");
+        assertThat(full.reason())
+                .isInstanceOfSatisfying(
+                        ProblemException.class,
+                        refusal -> assertThat(refusal.code()).isEqualTo("queue-full"));
         assertThat(full.accepted()).hasSize(15);
 
         invite(room, "bob").work("first-word", QueueIT::firstWord);
@@ -131,6 +138,20 @@ final class QueueIT {
                 .isEqualTo("7");
         assertThat(later.list(Set.of(JobPhase.DONE), 20_000)).hasSize(12_000);
         assertThat(later.find("0".repeat(32))).isEmpty();
+    }
+
+    @Test
+    void aHandlerThatBlocksAfterItsSleepIsInterrupted() {
+        JobQueue jobs = queueOf(1).jobs();
+        jobs.work(ServiceOffer.named("nap").concurrency(1), job -> {
+            try {
+                job.sleep("nap", Duration.ofSeconds(2));
+            } catch (JobSleepException e) {
+                new CountDownLatch(1).await();
+            }
+        });
+
+        assertThat(jobs.submit("nap", "").await(SOON).attempt()).isEqualTo(1);
     }
 
     @Test

@@ -206,12 +206,13 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
      * @param arrivedAt when the frame came that names it, by the monotonic clock
      */
     public boolean fetchLink(long number, long arrivedAt) {
+        boolean isConfirmed = isConfirmedSince(arrivedAt); // first: another thread may be fetching this very link
         if (number < chain.firstNumber()) {
             // The jobs of a queue are read in any order, and each step back would read the stored chain again.
             prepend(chains.storedLinks(room(), sealingState().policy().isQueue() ? 1 : Math.max(1, number)));
         } else if (number <= sealingState().head().number()) {
             advanceTo(number);
-        } else if (!isConfirmedSince(arrivedAt)) {
+        } else if (!isConfirmed) {
             long last = fetchLatest();
             advanceTo(Math.min(number, number > last ? fetchConfirmed() : last));
         }

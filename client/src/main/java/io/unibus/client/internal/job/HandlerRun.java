@@ -81,7 +81,7 @@ public final class HandlerRun {
         if (bytes.length > JobRecord.MAX_CONTENT_BYTES) {
             throw new CallException(
                     CallException.TOO_LARGE,
-                    "the result has " + bytes.length + " bytes, more than " + JobRecord.MAX_CONTENT_BYTES
+                    "the result or the step has " + bytes.length + " bytes, more than " + JobRecord.MAX_CONTENT_BYTES
                             + ": reply with a place to fetch it from");
         }
         return bytes.clone();
@@ -93,8 +93,9 @@ public final class HandlerRun {
 
     /** Interrupts the handler once, or keeps it from starting. */
     public synchronized void cancel(CallException reason) {
-        if (cancellation.isEmpty() && thread != null) {
+        if (thread != null) {
             thread.interrupt();
+            thread = null;
         }
         discard(reason);
     }

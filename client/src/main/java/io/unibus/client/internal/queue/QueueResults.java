@@ -58,7 +58,7 @@ final class QueueResults implements LedgerObserver {
     CompletableFuture<JobResult> resultOf(LedgerJob job) {
         synchronized (live) {
             CompletableFuture<JobResult> result = waiters.add(job.id());
-            if (EndedJobs.hasLeft(job)) {
+            if (job.result().isPresent() || job.status() == LedgerJob.Status.CANCELLED) {
                 deliver(job);
             } else if (live.isCurrent()) {
                 resolve(job.id());

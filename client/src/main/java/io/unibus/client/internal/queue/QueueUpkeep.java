@@ -77,7 +77,7 @@ final class QueueUpkeep implements LedgerObserver {
             while (live.clock().isDue(checkAt)) {
                 checkAt = live.clock().now() + INTERVAL;
                 if (isInUse.getAsBoolean()) {
-                    log.reader().checkEnd();
+                    log.reader().probeEnd();
                     keeper.check();
                 }
                 if (live.isListening()) {

@@ -175,12 +175,24 @@ public final class RoomQueue implements JobEngine {
     private JobHandle handleOf(JobRequest request, PendingWrite.Effect effect) {
         boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
         QueueId id = effect.verdict().jobs().get(0);
-        LedgerJob job = effect.job().or(() -> log.ended().find(id)).orElseGet(() -> trimmedJob(id, request));
+        LedgerJob job = effect.job().orElseGet(() -> doneJob(id, request));
         return new QueueHandle(log, results, views, job, !isNew);
     }
 
-    /** Returns a done job that has left the log, and remembers it so that its id can be found. */
-    private LedgerJob trimmedJob(QueueId id, JobRequest request) {
+    /** Finds the done job that a submission has repeated. It does not fail, since the other jobs of its batch are stored. */
+    private LedgerJob doneJob(QueueId id, JobRequest request) {
+        try {
+            return log.ended().find(id).orElseGet(() -> {
+                LedgerJob trimmed = outlineOf(id, request);
+                log.ended().remember(trimmed);
+                return trimmed;
+            });
+        } catch (ClientException e) {
+            return outlineOf(id, request);
+        }
+    }
+
+    private LedgerJob outlineOf(QueueId id, JobRequest request) {
         synchronized (live) {
             DoneJob done = live.state()
                     .doneJob(id)
@@ -190,9 +202,7 @@ public final class RoomQueue implements JobEngine {
                             Optional.empty(),
                             0,
                             log.host().runtime().millis()));
-            LedgerJob job = LedgerJob.of(done, log.writer().id().sender(), JobRequests.termsOf(request));
-            log.ended().remember(job);
-            return job;
+            return LedgerJob.of(done, log.writer().id().sender(), JobRequests.termsOf(request));
         }
     }
 

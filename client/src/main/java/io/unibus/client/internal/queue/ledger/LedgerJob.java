@@ -91,6 +91,13 @@ public final class LedgerJob {
         return 96 + QueueSpace.weightOf(terms().key() + terms().group() + schedule + progress);
     }
 
+    /** Returns its weight with its steps and errors. */
+    public int wholeWeight() {
+        return weight()
+                + steps.stream().mapToInt(Step::weight).sum()
+                + failures.stream().mapToInt(Failure::weight).sum();
+    }
+
     Optional<QueueId> key() {
         return terms().keyOf(source.submitter());
     }

@@ -15,12 +15,11 @@ import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -30,8 +29,6 @@ import java.util.function.Predicate;
  * for others, from one checkpoint to the next, backwards. Thread-safe.
  */
 public final class EndedJobs implements LedgerObserver {
-    private static final int MOST_REMEMBERED = 20_000;
-
     private final QueueHost host;
     private final LiveLedger live;
     private final QueueFrames frames;
@@ -39,15 +36,18 @@ public final class EndedJobs implements LedgerObserver {
 
     /** The jobs that the ledger has ended, oldest first. */
     @GuardedBy("live")
-    private final Map<QueueId, LedgerJob> recent = new LinkedHashMap<>();
+    private RememberedJobs recent = new RememberedJobs();
 
-    /** The jobs that ended after the one that a replay has found last. A program often asks for them next. */
+    /** The jobs that ended around the one that a replay has found last. A program often asks for them next. */
     @GuardedBy("live")
-    private Map<QueueId, LedgerJob> replayed = new HashMap<>();
+    private RememberedJobs replayed = new RememberedJobs();
 
     /** The position after which {@link #recent} is complete. */
     @GuardedBy("live")
     private long completeAfter;
+
+    /** The position up to which the log was trimmed when a node was last asked. */
+    private volatile long trimmedUpTo;
 
     public EndedJobs(QueueHost host, LiveLedger live, QueueFrames frames, QueueCheckpoints checkpoints) {
         this.host = host;
@@ -59,8 +59,9 @@ public final class EndedJobs implements LedgerObserver {
     @Override
     public void replaced(Optional<StoredCheckpoint> origin, List<StoredCheckpoint> unreadable) {
         synchronized (live) {
-            recent.clear();
-            replayed = new HashMap<>();
+            recent = new RememberedJobs();
+            trimmedUpTo = 0;
+            replayed = new RememberedJobs();
             completeAfter = live.position();
         }
     }
@@ -69,16 +70,12 @@ public final class EndedJobs implements LedgerObserver {
     public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
         synchronized (live) {
             for (LedgerJob job : effect.ended()) {
-                if (hasLeft(job)) {
-                    recent.put(job.id(), job);
+                Optional<LedgerJob> displaced = hasLeft(job) ? recent.add(job) : Optional.empty();
+                if (displaced.isPresent()) {
+                    completeAfter = Math.max(
+                            completeAfter,
+                            displaced.get().result().map(RecordRef::position).orElse(frame.position()));
                 }
-            }
-            for (Iterator<LedgerJob> oldest = recent.values().iterator();
-                    recent.size() > MOST_REMEMBERED;
-                    oldest.remove()) {
-                completeAfter = Math.max(
-                        completeAfter,
-                        oldest.next().result().map(RecordRef::position).orElse(frame.position()));
             }
         }
     }
@@ -91,16 +88,16 @@ public final class EndedJobs implements LedgerObserver {
     /** Returns a job of the ledger or a remembered one, without asking a node. */
     public Optional<LedgerJob> known(QueueId id) {
         synchronized (live) {
-            LedgerJob ended = recent.getOrDefault(id, replayed.get(id));
-            return live.state().job(id).or(() -> Optional.ofNullable(ended));
+            Optional<LedgerJob> ended = recent.find(id);
+            Optional<LedgerJob> older = replayed.find(id);
+            return live.state().job(id).or(() -> ended).or(() -> older);
         }
     }
 
     /** Remembers a job that has left the log, and of which a submitter has told the terms. */
     public void remember(LedgerJob job) {
         synchronized (live) {
-            replayed = replayed.size() < MOST_REMEMBERED ? replayed : new HashMap<>();
-            replayed.put(job.id(), job);
+            replayed.add(job);
         }
     }
 
@@ -110,21 +107,31 @@ public final class EndedJobs implements LedgerObserver {
         synchronized (live) {
             done = live.state().doneJob(id);
         }
-        return known(id).or(() -> {
-            Map<QueueId, LedgerJob> following = new HashMap<>();
-            replay(
-                    done.map(job -> job.position()),
-                    job -> {
-                        if (job.id().equals(id) || (!following.isEmpty() && following.size() < MOST_REMEMBERED)) {
-                            following.put(job.id(), job);
-                        }
-                    },
-                    () -> !following.isEmpty());
-            synchronized (live) {
-                replayed = following.isEmpty() ? replayed : new HashMap<>(following);
-            }
-            return Optional.ofNullable(following.get(id));
-        });
+        return known(id)
+                .or(() -> done.filter(job -> job.position() <= trimmedUpTo).isPresent()
+                        ? Optional.empty()
+                        : search(id, done.map(DoneJob::position)));
+    }
+
+    private Optional<LedgerJob> search(QueueId id, Optional<Long> position) {
+        RememberedJobs around = new RememberedJobs();
+        List<LedgerJob> found = new ArrayList<>();
+        AtomicLong weightAfter = new AtomicLong();
+        replay(
+                position,
+                job -> {
+                    if (found.isEmpty() || !RememberedJobs.isHalf(weightAfter.addAndGet(job.wholeWeight()))) {
+                        around.add(job);
+                    }
+                    if (job.id().equals(id)) {
+                        found.add(job);
+                    }
+                },
+                () -> !found.isEmpty());
+        synchronized (live) {
+            replayed = found.isEmpty() ? replayed : around;
+        }
+        return found.stream().findFirst();
     }
 
     /**
@@ -149,7 +156,7 @@ public final class EndedJobs implements LedgerObserver {
             return found.size() >= enough;
         };
         synchronized (live) {
-            recent.values().forEach(collect);
+            recent.all().forEach(collect);
         }
         if (!endPart.getAsBoolean()) {
             replay(Optional.empty(), collect, endPart);
@@ -168,7 +175,7 @@ public final class EndedJobs implements LedgerObserver {
         synchronized (live) {
             end = completeAfter;
         }
-        if (end == 0) {
+        if (end <= trimmedUpTo) {
             return;
         }
         List<StoredCheckpoint> starts = new ArrayList<>(host.storage().checkpoints());
@@ -187,14 +194,33 @@ public final class EndedJobs implements LedgerObserver {
                 end = start.position();
             }
         }
-        if (host.pages().range().beginning() == 0) {
+        trimmedUpTo = host.pages().range().beginning();
+        if (trimmedUpTo == 0) {
             replay(checkpoints.emptyLedger(), end, visitor);
             boolean unused = isEnough.getAsBoolean();
         }
     }
 
-    /** Replays up to a position, or until the log turns out to be trimmed. */
+    /** Replays one part. If its jobs fit before the recent ones they stay, so that a repeated list does not read it again. */
     private void replay(QueueLedger ledger, long end, Consumer<LedgerJob> visitor) {
+        long start = ledger.state().position();
+        RememberedJobs later;
+        synchronized (live) {
+            later = recent;
+        }
+        RememberedJobs all = new RememberedJobs();
+        readPages(ledger, end, visitor.andThen(all::add));
+        synchronized (live) {
+            if (later.equals(recent) && ledger.state().position() == completeAfter) {
+                later.all().forEach(all::add);
+                recent = all.isComplete() ? all : recent;
+                completeAfter = all.isComplete() ? start : completeAfter;
+            }
+        }
+    }
+
+    /** Reads up to a position, or until the log turns out to be trimmed. */
+    private void readPages(QueueLedger ledger, long end, Consumer<LedgerJob> visitor) {
         LedgerState state = ledger.state();
         while (state.position() < end) {
             live.requireOpen();

@@ -51,6 +51,7 @@ public final class QueueReader implements LaneFollower {
     private final QueueFrames frames;
     private final QueueCheckpoints checkpoints;
     private final SerialTask task;
+    private final SerialTask probe;
 
     @GuardedBy("this")
     private final ArrayDeque<Delivered> delivered = new ArrayDeque<>();
@@ -95,6 +96,7 @@ public final class QueueReader implements LaneFollower {
         this.frames = frames;
         this.checkpoints = checkpoints;
         this.task = host.task(this::follow);
+        this.probe = host.task(this::probe);
     }
 
     @Override
@@ -142,6 +144,19 @@ public final class QueueReader implements LaneFollower {
         task.request();
     }
 
+    /** Has a node asked whether the bus has left out frames. Those that it delivers do not wait for the answer. */
+    public void probeEnd() {
+        probe.request();
+    }
+
+    private void probe() {
+        long before = live.position();
+        long last = live.isClosed() ? before : host.pages().range().last();
+        if (last != before) {
+            var unused = readUpTo(last > before ? last : Long.MAX_VALUE);
+        }
+    }
+
     /** Returns the event that the ledger has the frame at a position, or that the log turned out not to have it. */
     CompletableFuture<Boolean> readUpTo(long position) {
         Wish wish = new Wish(position, new CompletableFuture<>());
@@ -179,37 +194,44 @@ public final class QueueReader implements LaneFollower {
         live.requireOpen();
     }
 
+    /** Takes the delivered frames before it asks a node, so that leases are renewed also while requests fail. */
     private void follow() {
-        while (!live.isClosed()) {
-            long position = live.position();
-            grant(wish -> wish.position() <= position || wish.event().isDone());
-            Optional<Delivered> next = nextDelivered(position);
-            if (next.isPresent()) {
-                apply(next.get().frame(), next.get().arrivedAt());
-            } else if (needsReading(position)) {
-                read();
-            } else {
-                return;
-            }
+        long until = lastDelivered();
+        for (Optional<Delivered> next = nextDelivered(live.position());
+                next.isPresent() && live.position() < until && !live.isClosed();
+                next = nextDelivered(live.position())) {
+            apply(next.get().frame(), next.get().arrivedAt());
         }
-        close();
+        long position = live.position();
+        grant(wish -> wish.position() <= position || wish.event().isDone());
+        if (live.isClosed()) {
+            close();
+        } else if (needsReading(position)) {
+            read();
+        }
     }
 
-    /** Returns the next frame, unless a reading must come first. A busy bus must not keep a wait for the end from ending. */
+    private synchronized long lastDelivered() {
+        return delivered.stream()
+                .mapToLong(next -> next.frame().position())
+                .max()
+                .orElse(0);
+    }
+
     private synchronized Optional<Delivered> nextDelivered(long position) {
-        if (isInDoubt() || isReadingDue || wishes.stream().anyMatch(wish -> wish.position() == Long.MAX_VALUE)) {
+        if (isInDoubt() || origin < 0) {
             return Optional.empty();
         }
         dropDelivered(position);
         return Optional.ofNullable(delivered.peek()).filter(next -> next.frame().position() == position + 1);
     }
 
-    /** Returns false also if the next frame has just arrived, since that has requested another run. */
+    /** Returns whether a node must be asked. A frame that has just arrived has requested another run. */
     private synchronized boolean needsReading(long position) {
-        return nextDelivered(position).isEmpty()
-                && (isReadingDue
-                        || !delivered.isEmpty()
-                        || wishes.stream().anyMatch(wish -> wish.position() > position));
+        return isReadingDue
+                || wishes.stream().anyMatch(wish -> wish.position() == Long.MAX_VALUE)
+                || (nextDelivered(position).isEmpty()
+                        && (!delivered.isEmpty() || wishes.stream().anyMatch(wish -> wish.position() > position)));
     }
 
     private synchronized boolean isInDoubt() {
@@ -237,7 +259,7 @@ public final class QueueReader implements LaneFollower {
         synchronized (this) {
             isReadingDue = false;
             doubtsBefore = doubts;
-            heardOf = delivered.isEmpty() ? 0 : delivered.getLast().frame().position();
+            heardOf = lastDelivered();
             wishesBefore = Set.copyOf(wishes);
         }
         try {

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.ClientClosedException;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.SealingException;
@@ -159,21 +160,30 @@ public final class QueueWriter implements LedgerObserver {
      */
     public List<PendingWrite.Effect> writeAndAwait(PendingWrite write) {
         write(write);
+        try {
+            if (!await(write)) {
+                throw new UnreachableException(
+                        "cannot write to queue " + host.epochs().room() + ": no node answers");
+            }
+        } catch (UnreachableException | ClientClosedException e) { // the latter after an interrupt
+            synchronized (live) {
+                throw waiting.remove(write) ? e : unknown("no node has confirmed it, and this client goes on trying");
+            }
+        }
+        return JobWaits.valueOf(write.effects());
+    }
+
+    /** Waits for a write for as long as the batches ahead of it move. */
+    private boolean await(PendingWrite write) {
         long before;
         do {
             before = renewedAt();
             if (JobWaits.awaitWrite(
                     host.runtime(), write.effects(), Math.max(write.size(), flightBytes()), live::isListening)) {
-                return JobWaits.valueOf(write.effects());
+                return true;
             }
-        } while (renewedAt() != before); // the batches ahead of it are moving
-        synchronized (live) {
-            if (waiting.remove(write)) {
-                throw new UnreachableException(
-                        "cannot write to queue " + host.epochs().room() + ": no node answers");
-            }
-        }
-        throw unknown("no node has confirmed it, and this client goes on trying");
+        } while (renewedAt() != before);
+        return false;
     }
 
     private int flightBytes() {

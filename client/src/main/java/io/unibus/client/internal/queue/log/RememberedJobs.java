@@ -1,0 +1,49 @@
+package io.unibus.client.internal.queue.log;
+
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.record.QueueId;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Ended jobs by their ids, oldest first, within a limit of memory. Not thread-safe. */
+final class RememberedJobs {
+    /** About 20,000 jobs without steps and errors. */
+    private static final long MOST_WEIGHT = 2 << 20;
+
+    private final Map<QueueId, LedgerJob> jobs = new LinkedHashMap<>();
+    private long weight;
+    private boolean isComplete = true;
+
+    /** Adds a job, and returns the youngest of those that it has displaced. */
+    Optional<LedgerJob> add(LedgerJob job) {
+        weight += jobs.putIfAbsent(job.id(), job) == null ? job.wholeWeight() : 0;
+        LedgerJob displaced = null;
+        for (Iterator<LedgerJob> oldest = jobs.values().iterator(); weight > MOST_WEIGHT; oldest.remove()) {
+            displaced = oldest.next();
+            isComplete = false;
+            weight -= displaced.wholeWeight();
+        }
+        return Optional.ofNullable(displaced);
+    }
+
+    /** Returns whether jobs of that weight would displace half of all. */
+    static boolean isHalf(long weight) {
+        return weight > MOST_WEIGHT / 2;
+    }
+
+    /** Returns whether no job was displaced. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    Optional<LedgerJob> find(QueueId id) {
+        return Optional.ofNullable(jobs.get(id));
+    }
+
+    Collection<LedgerJob> all() {
+        return jobs.values();
+    }
+}
