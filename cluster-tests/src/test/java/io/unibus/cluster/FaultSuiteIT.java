@@ -50,16 +50,17 @@ final class FaultSuiteIT {
                     "FaultSuiteIT: " + workload.history().operations().size() + " requests, " + peers.stopAndJudge());
             WriteGaps.of(workload).print(); // measured, not asserted
             assertThat(Judge.violations(workload)).isEmpty();
-            peers.judgeRestored(restoredCopyOf(cluster));
+            peers.judgeAfter(() -> restoreOnEmptyDisks(cluster));
         }
         stage.assumeAllKinds();
     }
 
-    private Cluster restoredCopyOf(Cluster cluster) {
-        Cluster restored = scenario.aCluster().withNodes(NODES).start();
+    private void restoreOnEmptyDisks(Cluster cluster) {
         snapshot("export", cluster);
-        snapshot("import", restored.awaitReady());
-        return restored;
+        cluster.stop();
+        cluster.nodes().forEach(ClusterNode::wipeData);
+        cluster.start();
+        snapshot("import", cluster.awaitReady());
     }
 
     private void snapshot(String verb, Cluster cluster) {

@@ -137,9 +137,11 @@ final class PeerWorkload implements AutoCloseable {
         }
     }
 
-    /** Fails if a cluster that was restored from a snapshot after {@link #stopAndJudge} lacks something. */
-    void judgeRestored(Cluster restored) {
-        try (UnibusClient reader = client(restored.node(restored.size()), 0).connect()) {
+    /** Closes the peers after {@link #stopAndJudge}, runs a restore into a new cluster, and fails if that lacks something. */
+    void judgeAfter(Runnable restore) {
+        clients.forEach(UnibusClient::close);
+        restore.run();
+        try (UnibusClient reader = client(cluster.node(cluster.size()), 0).connect()) {
             kinds.forEach(kind -> kind.judgeRestored(reader));
         }
     }

@@ -25,7 +25,7 @@ import java.util.Optional;
 
 /**
  * A queue at one moment, in a temporary file: its checkpoints, the kept frames that the newest pin, and the log after the base.
- * Trimming pauses only while this copy is made, not for the whole export. Used by one thread, which closes it.
+ * Trimming follows behind the copying, so that the log does not stay full. Used by one thread, which closes it.
  */
 final class QueueCopy implements AutoCloseable {
     private static final int MOST_ATTEMPTS = 3;
@@ -92,7 +92,7 @@ final class QueueCopy implements AutoCloseable {
     }
 
     private void fill() throws IOException {
-        hold.renew();
+        hold.moveTo(0);
         QueueCatalog catalog = stream.catalog();
         range = new HistoryRange(
                 catalog.base() + 1,
@@ -107,8 +107,9 @@ final class QueueCopy implements AutoCloseable {
                 note("its checkpoint at position " + checkpoint.position() + " is missing");
             }
         }
-        copyKept(pins, catalog.base());
         copyLog();
+        hold.moveTo(Long.MAX_VALUE);
+        copyKept(pins, catalog.base());
         spool.flush();
     }
 
@@ -154,7 +155,7 @@ final class QueueCopy implements AutoCloseable {
         HistorySource.Messages messages = streams.messages(room, range.last());
         long missing = range.last() - range.first() + 1;
         for (var message = messages.next(); message.isPresent(); message = messages.next()) {
-            hold.renew();
+            hold.moveTo(message.get().position());
             if (message.get().position() >= range.first() && !message.get().isOversized()) {
                 spool.add(message.get());
                 missing--;

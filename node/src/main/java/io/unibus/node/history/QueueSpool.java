@@ -9,6 +9,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -19,7 +20,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A temporary file with the entries and then the messages of one queue. It has no name, so not even a killed process leaves it behind.
+ * A temporary file with the entries of one queue, and its messages in one run between them. It has no name, so not even a killed process leaves it behind.
  * Used by one thread, which closes it.
  */
 final class QueueSpool implements AutoCloseable {
@@ -29,6 +30,9 @@ final class QueueSpool implements AutoCloseable {
     private final DataOutputStream out;
     private long entries;
     private long messages;
+    private long entriesBeforeMessages = -1;
+    private long messagesFrom;
+    private long messagesTo;
 
     private QueueSpool(FileChannel file) {
         this.file = file;
@@ -48,12 +52,19 @@ final class QueueSpool implements AutoCloseable {
     }
 
     void add(QueueEntry entry) throws IOException {
+        if (entries == entriesBeforeMessages) {
+            messagesTo = end();
+        }
         out.writeUTF(entry.key());
         write(entry.data());
         entries++;
     }
 
     void add(SnapshotMessage message) throws IOException {
+        if (messages == 0) {
+            entriesBeforeMessages = entries;
+            messagesFrom = end();
+        }
         out.writeLong(message.position());
         out.writeLong(message.storedAt().toEpochMilli());
         out.writeUTF(message.id().orElse(""));
@@ -72,35 +83,43 @@ final class QueueSpool implements AutoCloseable {
 
     /** Reads all that was flushed, after one further entry. An earlier reading cannot go on. */
     HistorySource.Messages readAfter(QueueEntry first) {
-        try {
-            return new Reading(
-                    first,
-                    new DataInputStream(
-                            new BufferedInputStream(Channels.newInputStream(file.position(0)), BUFFER_BYTES)));
-        } catch (IOException e) {
-            throw unreadable(e);
-        }
+        return new Reading(first);
+    }
+
+    private long end() throws IOException {
+        flush();
+        return file.size();
+    }
+
+    private DataInputStream readFrom(long offset) throws IOException {
+        return new DataInputStream(
+                new BufferedInputStream(Channels.newInputStream(file.position(offset)), BUFFER_BYTES));
     }
 
     private final class Reading implements HistorySource.Messages {
         private final QueueEntry first;
-        private final DataInputStream in;
-        private long entriesRead;
-        private long messagesRead;
+        private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
+        private long nextEntry = -1;
+        private long nextMessage;
 
-        Reading(QueueEntry first, DataInputStream in) {
+        Reading(QueueEntry first) {
             this.first = first;
-            this.in = in;
         }
 
         @Override
         public Optional<QueueEntry> nextEntry() {
-            if (entriesRead > entries) {
+            long index = nextEntry++;
+            if (index >= entries || nextMessage > 0) {
                 return Optional.empty();
             }
+            if (index < 0) {
+                return Optional.of(first);
+            }
             try {
-                return Optional.of(
-                        entriesRead++ == 0 ? first : new QueueEntry(in.readUTF(), in.readNBytes(in.readInt())));
+                if (index == 0 || index == entriesBeforeMessages) {
+                    in = readFrom(index == entriesBeforeMessages ? messagesTo : 0);
+                }
+                return Optional.of(new QueueEntry(in.readUTF(), in.readNBytes(in.readInt())));
             } catch (IOException e) {
                 throw unreadable(e);
             }
@@ -108,13 +127,14 @@ final class QueueSpool implements AutoCloseable {
 
         @Override
         public Optional<SnapshotMessage> next() {
-            while (entriesRead <= entries) {
-                var unused = nextEntry();
-            }
-            if (messagesRead++ >= messages) {
+            long index = nextMessage++;
+            if (index >= messages) {
                 return Optional.empty();
             }
             try {
+                if (index == 0) {
+                    in = readFrom(messagesFrom);
+                }
                 return Optional.of(new SnapshotMessage(
                         in.readLong(),
                         Instant.ofEpochMilli(in.readLong()),

@@ -9,9 +9,10 @@ import io.unibus.store.errors.StoreException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +25,8 @@ final class QueueKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QueueKeeper.class);
 
     private static final long PERIOD_MILLIS = 5_000;
+    /** A full log brings no upload, so a queue that an export holds is looked at this often. */
+    private static final long HELD_MILLIS = 250;
     /** Keeps the long copy of one queue from stalling the writers of the others. */
     private static final int THREADS = 3;
     /** Fewer failures in a row are usual during an election, or when the room has just been deleted. */
@@ -31,7 +34,7 @@ final class QueueKeeper implements AutoCloseable {
 
     private final Store store;
     private final BooleanSupplier leads;
-    private final Consumer<Room> trim;
+    private final Predicate<Room> trim;
     private final DaemonWorker workers = new DaemonWorker("queue-keeper");
 
     /** The queues with a pass that waits or runs, and whether they need another after it. */
@@ -39,7 +42,10 @@ final class QueueKeeper implements AutoCloseable {
 
     private final Map<RoomId, Integer> failures = new ConcurrentHashMap<>();
 
-    QueueKeeper(Store store, BooleanSupplier leads, Consumer<Room> trim) {
+    private final Set<RoomId> held = ConcurrentHashMap.newKeySet();
+
+    /** @param trim makes a pass, and returns whether an export holds the queue */
+    QueueKeeper(Store store, BooleanSupplier leads, Predicate<Room> trim) {
         this.store = store;
         this.leads = leads;
         this.trim = trim;
@@ -77,7 +83,12 @@ final class QueueKeeper implements AutoCloseable {
         RoomId id = queue.roomId();
         active.put(id, false);
         try {
-            trim.accept(queue);
+            if (trim.test(queue) && held.add(id)) {
+                workers.after(HELD_MILLIS, () -> {
+                    held.remove(id);
+                    wake(queue);
+                });
+            }
             if (Objects.requireNonNullElse(failures.remove(id), 0) >= FAILURES_TO_WARN) {
                 log.info("queue {} can be trimmed again", id);
             }

@@ -61,8 +61,8 @@ final class QueueTrim {
         this.clock = clock;
     }
 
-    /** Does what is due. It writes nothing if nothing is. */
-    void run() {
+    /** Does what is due. It writes nothing if nothing is. Returns whether an export may have held it back. */
+    boolean run() {
         QueueCatalog catalog = stream.read(Freshness.ANY).catalog();
         if (!catalog.withoutExpired(clock.instant()).equals(catalog)) {
             catalog = stream.update(present -> present.withoutExpired(clock.instant()));
@@ -71,6 +71,7 @@ final class QueueTrim {
         if (nextBase(catalog).isPresent()) {
             trim();
         }
+        return !catalog.holds().isEmpty();
     }
 
     private void trim() {
@@ -117,8 +118,8 @@ final class QueueTrim {
         // Once begun, it frees a little more than it must. Readers that lag need the frames before the newest
         // checkpoint.
         return catalog.checkpoints().stream()
-                .filter(next ->
-                        next.position() > catalog.base() && catalog.holds().isEmpty())
+                .filter(next -> next.position() > catalog.base())
+                .filter(next -> catalog.holds().values().stream().allMatch(hold -> hold.copied() >= next.position()))
                 .findFirst()
                 .filter(next -> eighths >= (hasBegun && next.position() < catalog.newest() ? 5 : 6)
                         || next.frameTime().isBefore(oldest))
@@ -215,6 +216,7 @@ final class QueueTrim {
     }
 
     private boolean isWithinSpace(QueueCatalog catalog) {
-        return stream.bytes() - catalog.bytes() <= space.keptFrameBytes();
+        // An export delays the freeing, which must not stall the writers.
+        return !catalog.holds().isEmpty() || stream.bytes() - catalog.bytes() <= space.keptFrameBytes();
     }
 }

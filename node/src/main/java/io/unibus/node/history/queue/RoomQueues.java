@@ -51,9 +51,9 @@ public final class RoomQueues implements AutoCloseable {
                 () -> keeper.wake(room));
     }
 
-    private void trim(Room room) {
+    private boolean trim(Room room) {
         QueueStream stream = streams.queue(room.roomId(), () -> TRIM_LIMIT);
-        new QueueTrim(
+        return new QueueTrim(
                         room.roomId(),
                         room.policy().history().orElseThrow(),
                         stream,

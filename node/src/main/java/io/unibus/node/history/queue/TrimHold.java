@@ -13,17 +13,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pauses the trimming of a queue for as long as it is renewed. It can lapse, and cannot be taken on a full disk, so its owner must
+ * Keeps trimming behind an export for as long as it is renewed. It can lapse, and cannot be taken on a full disk, so its owner must
  * check what it reads. Used by one thread, which closes it.
  */
 public final class TrimHold implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TrimHold.class);
-    private static final Duration PERIOD = QueueCatalog.HOLD_LIFETIME.dividedBy(4);
+    private static final Duration PERIOD = QueueCatalog.HOLD_LIFETIME.dividedBy(10);
 
     private final String id = UUID.randomUUID().toString();
     private final QueueStream stream;
     private final InstantSource clock;
     private Instant due = Instant.MIN;
+    private long copied;
 
     public TrimHold(QueueStream stream, InstantSource clock) {
         this.stream = stream;
@@ -34,9 +35,16 @@ public final class TrimHold implements AutoCloseable {
     public void renew() {
         Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         if (now.isAfter(due)) {
-            change(catalog -> catalog.withHold(id, now));
+            change(catalog -> catalog.withHold(id, new QueueCatalog.Hold(copied, now)));
             due = clock.instant().plus(PERIOD);
         }
+    }
+
+    /** Lets the log be trimmed up to a position. A lower one than before takes effect at once. */
+    public void moveTo(long position) {
+        due = position < copied ? Instant.MIN : due;
+        copied = position;
+        renew();
     }
 
     private void change(UnaryOperator<QueueCatalog> change) {

@@ -24,11 +24,11 @@ import java.util.stream.Stream;
  * @param base the position up to which the pinned frames were copied from the log; it never falls
  * @param checkpoints by ascending position, from {@code base} on
  * @param uploads those that are not complete
- * @param holds the snapshots that pause trimming, each with the time at which it last said so
+ * @param holds the exports that are copying the queue; no kept frame is freed meanwhile
  */
-public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload> uploads, Map<String, Instant> holds) {
+public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload> uploads, Map<String, Hold> holds) {
     public static final QueueCatalog EMPTY = new QueueCatalog(0, List.of(), List.of(), Map.of());
-    public static final Duration HOLD_LIFETIME = Duration.ofSeconds(30);
+    public static final Duration HOLD_LIFETIME = Duration.ofSeconds(5);
     static final Duration UPLOAD_LIFETIME = Duration.ofMinutes(2);
 
     /**
@@ -86,6 +86,9 @@ public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload>
                     json.requiredInstant("active_at"));
         }
     }
+
+    /** @param copied the position up to which the export no longer needs the log */
+    public record Hold(long copied, Instant activeAt) {}
 
     public QueueCatalog {
         checkpoints = List.copyOf(checkpoints);
@@ -171,21 +174,21 @@ public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload>
                 holds);
     }
 
-    public QueueCatalog withHold(String id, Instant now) {
-        Map<String, Instant> all = new HashMap<>(holds);
-        all.put(id, now);
+    public QueueCatalog withHold(String id, Hold hold) {
+        Map<String, Hold> all = new HashMap<>(holds);
+        all.put(id, hold);
         return new QueueCatalog(base, checkpoints, uploads, all);
     }
 
     public QueueCatalog withoutHold(String id) {
-        Map<String, Instant> others = new HashMap<>(holds);
+        Map<String, Hold> others = new HashMap<>(holds);
         others.remove(id);
         return new QueueCatalog(base, checkpoints, uploads, others);
     }
 
     public QueueCatalog withoutExpired(Instant now) {
-        Map<String, Instant> live = new HashMap<>(holds);
-        live.values().removeIf(time -> !isWithin(HOLD_LIFETIME, time, now));
+        Map<String, Hold> live = new HashMap<>(holds);
+        live.values().removeIf(hold -> !isWithin(HOLD_LIFETIME, hold.activeAt(), now));
         return new QueueCatalog(
                 base,
                 checkpoints,
@@ -207,7 +210,8 @@ public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload>
             json.array("uploads", uploads, Upload::writeFields);
             json.array("holds", holds.entrySet(), (hold, fields) -> {
                 fields.field("id", hold.getKey());
-                fields.field("active_at", hold.getValue());
+                fields.field("copied", hold.getValue().copied());
+                fields.field("active_at", hold.getValue().activeAt());
             });
         });
     }
@@ -224,7 +228,8 @@ public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload>
                     json.objects("uploads").stream().map(Upload::fromJson).toList(),
                     json.objects("holds").stream()
                             .collect(Collectors.toMap(
-                                    hold -> hold.requiredString("id"), hold -> hold.requiredInstant("active_at"))));
+                                    hold -> hold.requiredString("id"),
+                                    hold -> new Hold(hold.requiredLong("copied"), hold.requiredInstant("active_at")))));
         } catch (MalformedException e) {
             throw new HistoryUnavailableException("the list of checkpoints is damaged: " + e.getMessage());
         }

@@ -45,7 +45,8 @@ final class QueueTrimIT {
     private static final Endpoint ALICE = Identity.generate(new SecureRandom()).endpoint();
     private static final InstantSource NOW = InstantSource.system();
     /** Makes every checkpoint too old. */
-    private static final InstantSource TOMORROW = InstantSource.offset(NOW, Duration.ofDays(1));
+    private static final InstantSource TOMORROW =
+            InstantSource.fixed(NOW.instant().plus(Duration.ofDays(1)));
 
     private static HistoryAccount account;
     private static int rooms;
@@ -243,6 +244,20 @@ final class QueueTrimIT {
         trim(queue.stream, TOMORROW);
 
         assertThat(queue.kept()).containsExactly(63L, 128L, 300L);
+    }
+
+    @Test
+    void logIsTrimmedBehindAnExportAndKeptFramesStay() {
+        upload(queue.append(1, 20), 1L);
+        trim(queue.stream, TOMORROW);
+        upload(queue.append(1, 20));
+        upload(queue.append(1, 20));
+
+        new TrimHold(queue.stream, TOMORROW).moveTo(2);
+        trim(queue.stream, TOMORROW);
+
+        assertThat(queue.base()).isEqualTo(2);
+        assertThat(queue.kept()).containsExactly(1L);
     }
 
     @Test
