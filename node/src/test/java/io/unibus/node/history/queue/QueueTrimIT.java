@@ -22,7 +22,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -45,8 +45,7 @@ final class QueueTrimIT {
     private static final Endpoint ALICE = Identity.generate(new SecureRandom()).endpoint();
     private static final InstantSource NOW = InstantSource.system();
     /** Makes every checkpoint too old. */
-    private static final InstantSource TOMORROW =
-            InstantSource.fixed(NOW.instant().plus(Duration.ofDays(1)));
+    private static final InstantSource LATER = InstantSource.fixed(Instant.parse("2200-01-01T00:00:00Z"));
 
     private static HistoryAccount account;
     private static int rooms;
@@ -120,7 +119,7 @@ final class QueueTrimIT {
             queue = create();
             queue.append(12, 20);
             upload(3, 1L, 2L);
-            trim(queue.stream, TOMORROW);
+            trim(queue.stream, LATER);
             upload(6, 1L, 4L, 5L);
             upload(9, 1L, 4L, 5L, 7L);
             AtomicInteger left = new AtomicInteger(request);
@@ -155,7 +154,7 @@ final class QueueTrimIT {
 
     private void trimOrGiveUp(QueueStream stream) {
         try {
-            trim(stream, TOMORROW);
+            trim(stream, LATER);
         } catch (HistoryUnavailableException e) {
             assertThat(e.getMessage()).containsAnyOf("died", "was dropped");
         }
@@ -171,7 +170,7 @@ final class QueueTrimIT {
                 this::trimOrGiveUp,
                 () -> {
                     assertWhole(queue.stream, 1L, 4L, 5L, 7L);
-                    trim(queue.stream, TOMORROW);
+                    trim(queue.stream, LATER);
                     assertThat(queue.base()).isEqualTo(9);
                     assertThat(queue.kept()).containsExactly(1L, 4L, 5L, 7L);
                     assertThat(queue.keys(QueueKeys.ALL_PARTS)).hasSize(1);
@@ -184,7 +183,7 @@ final class QueueTrimIT {
         atEveryRequest(
                 () -> {
                     upload(11, 1L, 5L, 10L);
-                    trim(queue.stream, TOMORROW);
+                    trim(queue.stream, LATER);
                 },
                 this::trimOrGiveUp,
                 () -> {
@@ -195,16 +194,15 @@ final class QueueTrimIT {
 
     @Test
     void readerMissesNoFrameThatIsMovedMeanwhile() {
-        atEveryRequest(
-                () -> trim(queue.stream, TOMORROW), stream -> assertWhole(stream, 1L, 4L, 5L, 7L, 10L), () -> {});
+        atEveryRequest(() -> trim(queue.stream, LATER), stream -> assertWhole(stream, 1L, 4L, 5L, 7L, 10L), () -> {});
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void uploadThatATrimOvertakesIsNotListed(boolean lapses) {
-        uploadClock = lapses ? NOW : TOMORROW;
+        uploadClock = lapses ? NOW : LATER;
         atEveryRequest(
-                () -> trim(queue.stream, TOMORROW),
+                () -> trim(queue.stream, LATER),
                 stream -> {
                     var unused = upload(stream, 8, 1L, 4L, 5L, 7L);
                 },
@@ -229,7 +227,7 @@ final class QueueTrimIT {
         upload(3, 1L);
         upload(3);
 
-        trim(queue.stream, TOMORROW);
+        trim(queue.stream, LATER);
 
         assertThat(queue.kept()).containsExactly(1L, 2L);
     }
@@ -237,11 +235,11 @@ final class QueueTrimIT {
     @Test
     void rangesAreFreedAroundTheFramesThatStayPinned() {
         upload(queue.append(300, 20), LongStream.rangeClosed(1, 300).boxed().toArray(Long[]::new));
-        trim(queue.stream, TOMORROW);
+        trim(queue.stream, LATER);
         assertThat(queue.kept()).hasSize(300);
 
         upload(queue.append(1, 20), 63L, 128L, 300L);
-        trim(queue.stream, TOMORROW);
+        trim(queue.stream, LATER);
 
         assertThat(queue.kept()).containsExactly(63L, 128L, 300L);
     }
@@ -249,12 +247,12 @@ final class QueueTrimIT {
     @Test
     void logIsTrimmedBehindAnExportAndKeptFramesStay() {
         upload(queue.append(1, 20), 1L);
-        trim(queue.stream, TOMORROW);
+        trim(queue.stream, LATER);
         upload(queue.append(1, 20));
         upload(queue.append(1, 20));
 
-        new TrimHold(queue.stream, TOMORROW).moveTo(2);
-        trim(queue.stream, TOMORROW);
+        new TrimHold(queue.stream, LATER).moveTo(2);
+        trim(queue.stream, LATER);
 
         assertThat(queue.base()).isEqualTo(2);
         assertThat(queue.kept()).containsExactly(1L);
@@ -268,12 +266,12 @@ final class QueueTrimIT {
         trim(queue.stream, NOW);
         assertThat(queue.keys(QueueKeys.ALL_PARTS)).hasSize(2);
 
-        new TrimHold(queue.stream, TOMORROW).renew();
-        trim(queue.stream, TOMORROW);
+        new TrimHold(queue.stream, LATER).renew();
+        trim(queue.stream, LATER);
         assertThat(queue.keys(QueueKeys.ALL_PARTS)).hasSize(1);
         assertThat(queue.base()).isZero();
 
-        trim(queue.stream, InstantSource.offset(TOMORROW, QueueCatalog.HOLD_LIFETIME));
+        trim(queue.stream, InstantSource.offset(LATER, QueueCatalog.HOLD_LIFETIME));
         assertThat(queue.base()).isOne();
     }
 
