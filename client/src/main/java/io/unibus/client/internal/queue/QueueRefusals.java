@@ -33,7 +33,7 @@ final class QueueRefusals {
                         "Queue " + log.host().epochs().sealingState().subject()
                                 + " has no space for the job: open and failed jobs may fill three quarters of its "
                                 + log.host().policy().maxBytes()
-                                + " bytes. Wait for the workers, drop failed jobs with `unibus job forget`, or use a larger queue.");
+                                + " bytes, and number about 2,000 for each MiB. Wait for the workers, drop failed jobs with `unibus job forget`, or use a larger queue.");
         };
     }
 }
