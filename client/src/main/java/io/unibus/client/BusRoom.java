@@ -36,10 +36,12 @@ import java.util.function.Predicate;
 public final class BusRoom {
     private final JoinedRoom room;
     private final Rooms rooms;
+    private final boolean callsWait;
 
-    BusRoom(JoinedRoom room, Rooms rooms) {
+    BusRoom(JoinedRoom room, Rooms rooms, boolean callsWait) {
         this.room = room;
         this.rooms = rooms;
+        this.callsWait = callsWait;
     }
 
     public RoomId id() {
@@ -147,7 +149,7 @@ public final class BusRoom {
      * @throws CallException when the call fails; {@link CallException#ran} says whether the handler ran
      */
     public CallReply request(CallRequest request) {
-        return room.calls().request(request);
+        return room.calls().request(withDefaults(request));
     }
 
     /** Calls a service with text, like {@link #requestAsync(CallRequest)}. */
@@ -171,7 +173,7 @@ public final class BusRoom {
      *     block, throw nor use the client
      */
     public CompletableFuture<CallReply> requestAsync(CallRequest request, IntPredicate mayHold) {
-        return room.calls().requestAsync(request, mayHold);
+        return room.calls().requestAsync(withDefaults(request), mayHold);
     }
 
     /** Calls a service with text, like {@link #stream(CallRequest)}. */
@@ -184,7 +186,7 @@ public final class BusRoom {
      * when the call fails. There is no default time-out.
      */
     public OutgoingCall stream(CallRequest request) {
-        return room.calls().open(request, true);
+        return room.calls().open(withDefaults(request), true);
     }
 
     /** Opens a two-way call without a body, like {@link #call(CallRequest)}. */
@@ -194,7 +196,11 @@ public final class BusRoom {
 
     /** Opens a two-way call: like {@link #stream(CallRequest)}, but this side can send until {@link OutgoingCall#finish}. */
     public OutgoingCall call(CallRequest request) {
-        return room.calls().open(request, false);
+        return room.calls().open(withDefaults(request), false);
+    }
+
+    private CallRequest withDefaults(CallRequest request) {
+        return callsWait && request.waitsForWorker().isEmpty() ? request.waitForWorker(true) : request;
     }
 
     /**

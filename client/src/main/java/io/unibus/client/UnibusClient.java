@@ -35,12 +35,14 @@ import java.util.function.Consumer;
 public final class UnibusClient implements AutoCloseable {
     private final ControlPlaneClient control;
     private final Rooms rooms;
+    private final boolean callsWait;
     private final ClientEngine engine;
     private final RoomDirectory directory;
 
-    UnibusClient(ControlPlaneClient control, Rooms rooms, ClientEngine engine) {
+    UnibusClient(ControlPlaneClient control, Rooms rooms, ClientEngine engine, boolean callsWait) {
         this.control = control;
         this.rooms = rooms;
+        this.callsWait = callsWait;
         this.engine = engine;
         this.directory = engine.directory();
     }
@@ -121,7 +123,7 @@ public final class UnibusClient implements AutoCloseable {
     public BusRoom room(RoomId room) {
         JoinedRoom joined = directory.join(room);
         joined.awaitGrant();
-        return new BusRoom(joined, rooms);
+        return new BusRoom(joined, rooms, callsWait);
     }
 
     /** Returns a room by its subject, or its id in text, as {@link Rooms#find} finds it; see {@link #room(RoomId)}. */
@@ -150,7 +152,7 @@ public final class UnibusClient implements AutoCloseable {
      * Calls it again, with a new {@link BusRoom}, when a room that was broken is joined again.
      */
     public void onRoom(Consumer<BusRoom> handler) {
-        directory.onRoom(room -> handler.accept(new BusRoom(room, rooms)));
+        directory.onRoom(room -> handler.accept(new BusRoom(room, rooms, callsWait)));
     }
 
     /** Returns the operations on invitation strings. While this client is connected, it admits those who use its strings. */

@@ -45,6 +45,7 @@ public final class UnibusClientBuilder {
     private @Nullable Identity identity;
     private @Nullable Path stateDirectory;
     private boolean stateless;
+    private boolean callsWait;
     private boolean opensAll = true;
     private boolean rekeys = true;
     private Optional<SSLContext> tls = Optional.empty();
@@ -192,6 +193,12 @@ public final class UnibusClientBuilder {
         return this;
     }
 
+    /** Lets all calls {@linkplain CallRequest#waitForWorker wait for a worker}, unless their request says otherwise. */
+    public UnibusClientBuilder waitForWorkers() {
+        callsWait = true;
+        return this;
+    }
+
     /**
      * Connects; see {@link UnibusClient#connect}.
      *
@@ -264,6 +271,6 @@ public final class UnibusClientBuilder {
                 opensAll,
                 state.release()));
         engine.start();
-        return new UnibusClient(control, rooms, engine);
+        return new UnibusClient(control, rooms, engine, callsWait);
     }
 }

@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The service, body and options of a call. Immutable: each option returns a new request.
@@ -30,8 +31,14 @@ public final class CallRequest {
     private final Optional<InputStream> source;
     private final Options options;
 
-    private record Options(
-            Optional<Duration> timeout, Map<String, String> headers, Set<Endpoint> workers, boolean isIdempotent) {}
+    /** The values of a request. They change only before the request that holds them is made. */
+    private static final class Options {
+        Optional<Duration> timeout = Optional.empty();
+        Map<String, String> headers = Map.of();
+        Set<Endpoint> workers = Set.of();
+        boolean isIdempotent;
+        Optional<Boolean> waits = Optional.empty();
+    }
 
     private CallRequest(String service, Optional<CallPart> body, Optional<InputStream> source, Options options) {
         this.service = service;
@@ -48,10 +55,7 @@ public final class CallRequest {
      */
     public static CallRequest to(String service) {
         return new CallRequest(
-                MessageLimits.requireService(service),
-                Optional.empty(),
-                Optional.empty(),
-                new Options(Optional.empty(), Map.of(), Set.of(), false));
+                MessageLimits.requireService(service), Optional.empty(), Optional.empty(), new Options());
     }
 
     /** Sets the body to text. */
@@ -82,7 +86,7 @@ public final class CallRequest {
         if (timeout.isNegative()) {
             throw new IllegalArgumentException("a time-out is not negative; zero stands for none");
         }
-        return with(new Options(Optional.of(timeout), options.headers, options.workers, options.isIdempotent));
+        return with(next -> next.timeout = Optional.of(timeout));
     }
 
     /**
@@ -95,7 +99,7 @@ public final class CallRequest {
         Map<String, String> headers = new HashMap<>(options.headers);
         headers.put(name.toLowerCase(Locale.ROOT), value);
         Map<String, String> valid = Map.copyOf(MessageLimits.requireHeaders(headers));
-        return with(new Options(options.timeout, valid, options.workers, options.isIdempotent));
+        return with(next -> next.headers = valid);
     }
 
     /**
@@ -107,7 +111,7 @@ public final class CallRequest {
         if (workers.length == 0) {
             throw new IllegalArgumentException("name at least one worker, or leave out from(...) to take any");
         }
-        return with(new Options(options.timeout, options.headers, Set.copyOf(List.of(workers)), options.isIdempotent));
+        return with(next -> next.workers = Set.copyOf(List.of(workers)));
     }
 
     /**
@@ -115,11 +119,32 @@ public final class CallRequest {
      * or more than 1 MiB was sent from a stream.
      */
     public CallRequest idempotent() {
-        return with(new Options(options.timeout, options.headers, options.workers, true));
+        return with(next -> next.isIdempotent = true);
     }
 
-    private CallRequest with(Options changed) {
-        return new CallRequest(service, body, source, changed);
+    /**
+     * Sets whether the call waits until its time-out for a worker with a free slot, in place of the client's default. Waiting calls
+     * start in their order, and a worker serves its callers in turn. One that gets no slot fails as {@code busy} or {@code
+     * no-worker}.
+     */
+    public CallRequest waitForWorker(boolean waits) {
+        return with(next -> next.waits = Optional.of(waits));
+    }
+
+    private CallRequest with(Consumer<Options> change) {
+        Options next = new Options();
+        next.timeout = options.timeout;
+        next.headers = options.headers;
+        next.workers = options.workers;
+        next.isIdempotent = options.isIdempotent;
+        next.waits = options.waits;
+        change.accept(next);
+        return new CallRequest(service, body, source, next);
+    }
+
+    /** Returns empty if the client's default applies. */
+    public Optional<Boolean> waitsForWorker() {
+        return options.waits;
     }
 
     public String service() {

@@ -89,6 +89,11 @@ final class CallerSide extends CallSide {
         return request;
     }
 
+    /** Returns whether it waits until its deadline for a worker with a free slot. */
+    boolean waits() {
+        return request.waitsForWorker().orElse(false);
+    }
+
     /** Returns whether an instance may get this call. */
     boolean accepts(KnownInstance instance) {
         return instance.takesCallsTo(request.service())
@@ -214,7 +219,8 @@ final class CallerSide extends CallSide {
     }
 
     private void moveOn(CallException error) {
-        worker.ifPresent(instance -> tried.add(instance.address().id()));
+        worker.filter(any -> !waits())
+                .ifPresent(instance -> tried.add(instance.address().id()));
         if (mayHaveRun().isEmpty() && (!wasBusy() || error.ran() != CallException.Ran.NO)) {
             setback = Optional.of(error);
         }
@@ -226,7 +232,7 @@ final class CallerSide extends CallSide {
     }
 
     private void seekAgain() {
-        if (attempts == MOST_ATTEMPTS || !out.canRestart()) {
+        if ((attempts == MOST_ATTEMPTS && !waits()) || !out.canRestart()) {
             abort(withoutWorker(true));
             return;
         }

@@ -169,6 +169,7 @@ public final class RoomCalls {
         roster.tick(now);
         instances.tick(now);
         announcer.tick(now);
+        services.tick(now);
         chooser.review();
     }
 

@@ -46,11 +46,12 @@ final class ServiceTable {
         final ServiceOffer offer;
         final CallHandler handler;
         final Announcement.Service announced;
-        int handlers;
+        final ServiceSlots slots;
 
         Service(ServiceOffer offer, CallHandler handler) {
             this.offer = offer;
             this.handler = handler;
+            this.slots = new ServiceSlots(clock, offer.concurrency());
             this.announced = new Announcement.Service(offer.name(), offer.description(), offer.concurrency(), false);
         }
 
@@ -61,7 +62,7 @@ final class ServiceTable {
 
         private boolean isIdle() {
             synchronized (lock) {
-                return handlers == 0;
+                return slots.isIdle();
             }
         }
 
@@ -70,6 +71,7 @@ final class ServiceTable {
             synchronized (lock) {
                 if (services.remove(offer.name(), this)) {
                     announcer.remove(announced);
+                    slots.close();
                 }
             }
             flush.run();
@@ -97,7 +99,14 @@ final class ServiceTable {
     /** Takes no further call. */
     void clear() {
         synchronized (lock) {
+            services.values().forEach(service -> service.slots.close());
             services.clear();
+        }
+    }
+
+    void tick(long now) {
+        synchronized (lock) {
+            services.values().forEach(service -> service.slots.tick(now));
         }
     }
 
@@ -115,7 +124,10 @@ final class ServiceTable {
      */
     void admit(WorkerSide call, boolean isCrowded) {
         synchronized (lock) {
-            String name = call.opening().service();
+            CallMessage.Open opening = call.opening();
+            boolean isTicket = opening.service().equals(ServiceSlots.TICKET_SERVICE)
+                    && opening.headers().containsKey(ServiceSlots.TICKET_HEADER);
+            String name = isTicket ? opening.headers().getOrDefault(ServiceSlots.TICKET_HEADER, "") : opening.service();
             Endpoint caller = call.caller().endpoint();
             Service service = services.get(name);
             if (heldBytes.getOrDefault(caller, 0L) > MOST_HELD_BYTES) {
@@ -130,10 +142,9 @@ final class ServiceTable {
                         call,
                         CallException.BUSY,
                         "too many instances of " + caller + " have called lately: try again later");
-            } else if (service.handlers >= service.offer.concurrency()) {
+            } else if (isTicket ? !service.slots.await(call) : !service.slots.take(call.caller())) {
                 finish(call, CallException.BUSY, "all workers of " + name + " are busy: try again later");
-            } else {
-                service.handlers++;
+            } else if (!isTicket) {
                 running++;
                 clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> run(service, call));
             }
@@ -151,7 +162,7 @@ final class ServiceTable {
         synchronized (lock) {
             call.runOn(null);
             boolean unused = Thread.interrupted();
-            service.handlers--; // before the end goes out, so that the caller's next call finds the place free
+            service.slots.release(); // before the end goes out, so that the caller's next call finds the place free
             running--;
             isWanted = !call.isOver();
             if (isWanted) {

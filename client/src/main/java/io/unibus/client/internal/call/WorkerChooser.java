@@ -6,6 +6,7 @@ import io.unibus.client.internal.presence.InstanceRoster;
 import io.unibus.client.internal.presence.KnownInstance;
 import io.unibus.client.internal.presence.PresenceAnnouncer;
 import io.unibus.client.internal.presence.PresenceClock;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.FrameRefusedException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +43,15 @@ final class WorkerChooser {
     /** For each service that was asked for and had a worker, the time by which all had answered. */
     private final Map<String, Long> answeredAt = new HashMap<>();
 
+    private final Map<LineKey, WaitingLine> lines = new LinkedHashMap<>();
+
     private long askAt;
+
+    private record LineKey(String service, Set<Endpoint> workers) {
+        static LineKey of(CallerSide call) {
+            return new LineKey(call.request().service(), call.request().workers());
+        }
+    }
 
     private static final class Search {
         final long givesUpAt;
@@ -77,6 +87,13 @@ final class WorkerChooser {
     void seek(CallerSide call) {
         assert clock.lock().isHeld();
         String service = call.request().service();
+        if (call.waits()) {
+            lines.computeIfAbsent(
+                            LineKey.of(call),
+                            first -> new WaitingLine(clock, roster, announcer, instances, canAsk, service))
+                    .add(call);
+            return;
+        }
         if (!answeredAt.containsKey(service)) { // the workers that it has heard of by chance may not be all
             askAt = 0;
         } else if (assign(call)) {
@@ -133,6 +150,8 @@ final class WorkerChooser {
     /** Looks again for each call that has no worker: an announcement has come, the link is back, or time has passed. */
     void review() {
         assert clock.lock().isHeld();
+        lines.values().removeIf(line -> line.isUnused(clock.now()));
+        lines.values().forEach(WaitingLine::review);
         if (!searches.isEmpty()) {
             long now = clock.now();
             ask(now);
@@ -172,23 +191,37 @@ final class WorkerChooser {
             if (call.seeksOn(now) || (!call.wasBusy() && hasJustReconnected.getAsBoolean())) {
                 search.endsAt = PresenceClock.NEVER;
             } else {
-                call.abort(call.withoutWorker(true));
+                call.abort(withAdvice(call.withoutWorker(true)));
             }
         }
     }
 
+    private static CallException withAdvice(CallException error) {
+        return error.ran() == CallException.Ran.NO
+                ? new CallException(
+                        error.code(),
+                        error.getMessage()
+                                + ". With the option `wait` (--wait, or waitForWorker in Java), a call waits for a worker")
+                : error;
+    }
+
     /** Forgets a call that is over. */
     void ended(CallerSide call) {
+        if (call.waits()) {
+            Optional.ofNullable(lines.get(LineKey.of(call))).ifPresent(line -> line.ended(call));
+        }
         searches.remove(call);
     }
 
     /** Asks again for each service at its next call, since announcements may have been missed. */
     void reconnected() {
+        lines.values().forEach(WaitingLine::reconnected);
         answeredAt.clear();
         askAt = 0;
     }
 
     void abortAll(CallException reason) {
+        lines.values().forEach(line -> line.abortAll(reason));
         List.copyOf(searches.keySet()).forEach(call -> call.abort(reason));
     }
 }

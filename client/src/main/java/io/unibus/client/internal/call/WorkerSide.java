@@ -14,6 +14,7 @@ final class WorkerSide extends CallSide {
     private final InstanceInfo caller;
     private @Nullable Thread handler;
     private Runnable onEnd = () -> {};
+    private boolean isHeld;
 
     WorkerSide(PresenceClock clock, CallMessage.Open opening, InstanceInfo caller) {
         super(clock, Duration.ofMillis(opening.millisLeft()));
@@ -32,6 +33,12 @@ final class WorkerSide extends CallSide {
     /** Names the thread to interrupt when the call ends; null once the handler has returned. */
     void runOn(@Nullable Thread thread) {
         handler = thread;
+    }
+
+    /** Keeps a call open without a handler. It then takes no body. */
+    void hold(Runnable released) {
+        onEnd = released;
+        isHeld = true;
     }
 
     /**
@@ -53,7 +60,8 @@ final class WorkerSide extends CallSide {
     @Override
     void receive(CallMessage message, long now) {
         // No body is acknowledged after the end, not even an empty one, so that a caller keeps it for the next worker.
-        if (!out.hasEnded() || !(message instanceof CallMessage.Part || message instanceof CallMessage.End)) {
+        if (!(out.hasEnded() || isHeld)
+                || !(message instanceof CallMessage.Part || message instanceof CallMessage.End)) {
             super.receive(message, now);
         }
     }
