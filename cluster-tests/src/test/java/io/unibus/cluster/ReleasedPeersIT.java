@@ -67,6 +67,9 @@ final class ReleasedPeersIT {
         }
 
         assertCallsPass(worker, caller);
+        if (isWorkerReleased) {
+ assertCallsWait(worker, caller);
+}
         assertJobsPass(worker, caller);
         assertMcpPassesOverStdio(worker, caller);
         assertMcpPassesOverHttp(worker, caller);
@@ -85,6 +88,15 @@ final class ReleasedPeersIT {
             Unibus.Result failed = caller.attempt("call team filter", "no match");
             assertThat(failed.exitCode()).isNotZero();
             assertThat(failed.errors()).contains("exit code 1");
+        }
+    }
+
+    private static void assertCallsWait(Member worker, Member caller) throws IOException {
+        try (Running first = caller.start("call team slow --wait one");
+                Running second = caller.start("call team slow --wait two");
+                Running service = worker.start("serve team slow --concurrency 1 --", "sh", "-c", "sleep 3; tr a-z A-Z")) {
+            service.await("serving");
+            assertThat(first.await("ONE") + second.await("TWO")).isEqualTo("ONETWO");
         }
     }
 

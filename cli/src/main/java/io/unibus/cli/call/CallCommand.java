@@ -63,6 +63,9 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
             description = "Take a worker only from this member, by endpoint or signed name; repeatable. Default: any.")
     private List<String> workers = List.of();
 
+    @Option(names = "--wait", description = "Wait for a worker with a free slot, until --timeout. Default: fail at once if there is none.")
+    private boolean waits;
+
     @Mixin
     private final HeaderOption headers = new HeaderOption();
 
@@ -81,7 +84,7 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
     }
 
     private CallRequest request() {
-        CallRequest request = CallRequest.to(service).timeout(timeout);
+        CallRequest request = CallRequest.to(service).timeout(timeout).waitForWorker(waits);
         for (Map.Entry<String, String> header : headers.entries()) {
             request = request.header(header.getKey(), header.getValue());
         }
