@@ -24,6 +24,7 @@ public final class QueueLedger {
     /** The bytes that cost a reader about as much as one signature. */
     private static final int FRAME_EFFORT = 8_192;
 
+    private static final int RECORD_EFFORT = 512;
     private static final long LEAST_CUT_EFFORT = 4 << 20;
     private static final int DONE_JOB_WEIGHT = 48;
 
@@ -54,6 +55,7 @@ public final class QueueLedger {
     private final LedgerState state;
     private final MemberRoles members;
     private long chargesSinceCut;
+    private long effort;
 
     private QueueLedger(LedgerState state, MemberRoles members) {
         this.state = state;
@@ -91,11 +93,13 @@ public final class QueueLedger {
         int charge = frame.length + FRAME_OVERHEAD;
         state.position++;
         chargesSinceCut += charge;
+        effort += charge + FRAME_EFFORT;
         Admission admission = batch.map(this::admit).orElse(Admission.REFUSED);
         if (admission != Admission.COUNTED) {
             return new FrameEffect(admission, List.of(), List.of(), cutIfDue(frame, false));
         }
         QueueBatch counted = batch.orElseThrow();
+        effort += (long) counted.records().size() * RECORD_EFFORT;
         state.link = Math.max(state.link, counted.link());
         BatchRules rules = new BatchRules(state, counted, roleOf(counted).orElseThrow() == MemberRole.OWNER, charge);
         List<RecordVerdict> verdicts = rules.apply();
@@ -122,7 +126,6 @@ public final class QueueLedger {
     }
 
     private Optional<LedgerSnapshot> cutIfDue(byte[] frame, boolean isDemanded) {
-        long effort = chargesSinceCut + (state.position - state.lastCut().position()) * FRAME_EFFORT;
         long weight = state.space.weight() + (long) state.done.size() * DONE_JOB_WEIGHT;
         boolean isDue = isDemanded
                 || chargesSinceCut >= state.sizes.logBytes() / 8
@@ -141,6 +144,7 @@ public final class QueueLedger {
         String digest = hexDigestOf(encoded);
         state.cuts.add(new QueueCut(state.position, QueueId.parse(digest)));
         chargesSinceCut = 0;
+        effort = 0;
         return new LedgerSnapshot(
                 new CheckpointManifest(
                         state.position,

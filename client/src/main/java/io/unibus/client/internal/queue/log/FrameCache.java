@@ -14,8 +14,6 @@ import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,13 +24,10 @@ import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 
 /**
- * Finds the records with contents. It keeps the frames that were used last, and fetches others together with those that will
+ * Finds the records with contents. It keeps some frames in memory, and fetches others together with those that will
  * probably be needed next. Thread-safe; closed by its queue.
  */
 public final class FrameCache implements LedgerObserver {
-    private static final int MOST_BYTES = 8 << 20;
-    private static final int RECORD_OVERHEAD = 320;
-
     /** The size of a request after which no further frame is added. It is also assumed of a frame that is not pinned. */
     private static final int FETCH_BYTES = 512 << 10;
 
@@ -42,8 +37,6 @@ public final class FrameCache implements LedgerObserver {
     /** A record, and the member that has signed it. */
     public record SignedRecord(QueueRecord record, Endpoint sender) {}
 
-    private record CachedFrame(QueueBatch batch, int size) {}
-
     private record Request(
             RecordRef wanted, Optional<JobSource> job, CompletableFuture<Optional<SignedRecord>> result) {}
 
@@ -52,15 +45,11 @@ public final class FrameCache implements LedgerObserver {
     private final QueueFrames frames;
     private final SerialTask task;
 
-    /** The frames by position, the least recently used first. */
     @GuardedBy("live")
-    private final Map<Long, CachedFrame> cached = new LinkedHashMap<>(16, 0.75f, true);
+    private final CachedBatches cached = new CachedBatches();
 
     @GuardedBy("live")
     private final List<Request> requests = new ArrayList<>();
-
-    @GuardedBy("live")
-    private int cachedBytes;
 
     private volatile boolean hasFailed;
 
@@ -74,17 +63,16 @@ public final class FrameCache implements LedgerObserver {
     @Override
     public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
         counted.ifPresent(batch -> keep(frame, batch));
+        synchronized (live) {
+            if (effect.cut().isPresent()) {
+                cached.dropUnpinned(live.state().space());
+            }
+        }
     }
 
     private void keep(StoredFrame frame, QueueBatch batch) {
-        CachedFrame entry = new CachedFrame(
-                batch, frame.bytes().length + RECORD_OVERHEAD * (batch.records().size() + 1));
         synchronized (live) {
-            CachedFrame replaced = cached.put(frame.position(), entry);
-            cachedBytes += entry.size() - (replaced == null ? 0 : replaced.size());
-            for (Iterator<CachedFrame> oldest = cached.values().iterator(); cachedBytes > MOST_BYTES; oldest.remove()) {
-                cachedBytes -= oldest.next().size();
-            }
+            cached.add(frame, batch, live.state().space());
         }
     }
 
@@ -101,8 +89,7 @@ public final class FrameCache implements LedgerObserver {
     private CompletableFuture<Optional<SignedRecord>> read(RecordRef wanted, Optional<JobSource> job) {
         synchronized (live) {
             live.requireOpen();
-            Optional<SignedRecord> found =
-                    Optional.ofNullable(cached.get(wanted.position())).flatMap(frame -> find(frame.batch(), wanted));
+            Optional<SignedRecord> found = cached.find(wanted.position()).flatMap(batch -> find(batch, wanted));
             if (found.isPresent()) {
                 return CompletableFuture.completedFuture(found);
             }
@@ -183,7 +170,7 @@ public final class FrameCache implements LedgerObserver {
     @GuardedBy("live")
     private List<Long> positionsAfter(JobSource job) {
         LedgerService service = live.state().services().get(job.terms().service());
-        Set<Long> present = cached.keySet();
+        CachedBatches present = cached;
         return service == null
                 ? List.of()
                 : StreamSupport.stream(service.readyOf(job.submitter()).spliterator(), false)

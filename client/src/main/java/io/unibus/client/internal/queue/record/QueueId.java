@@ -11,7 +11,11 @@ public record QueueId(long high, long low) {
 
     /** Returns the beginning of the SHA-256 of some bytes. */
     public static QueueId digestOf(byte[] bytes) {
-        ByteBuffer digest = ByteBuffer.wrap(Sha256Digest.of(bytes));
+        return beginningOf(Sha256Digest.of(bytes));
+    }
+
+    static QueueId beginningOf(byte[] sha256) {
+        ByteBuffer digest = ByteBuffer.wrap(sha256);
         return new QueueId(digest.getLong(), digest.getLong());
     }
 
@@ -19,6 +23,17 @@ public record QueueId(long high, long low) {
     public static QueueId parse(String digits) {
         return new QueueId(
                 HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, DIGITS));
+    }
+
+    /** {@inheritDoc} The generated method is slow until it is compiled, and a start compares many ids. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof QueueId that && high == that.high && low == that.low;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(low);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.unibus.client.internal.queue.record;
 
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.digest.Sha256Digest;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,8 +17,11 @@ public record WriterId(Endpoint sender, long number) {
                 .number(batch)
                 .toBytes();
         List<QueueId> ids = new ArrayList<>(count);
+        MessageDigest sha256 = Sha256Digest.create();
         for (int index = 0; index < count; index++) {
-            ids.add(QueueId.digestOf(new QueueOutput().raw(prefix).number(index).toBytes()));
+            sha256.update(prefix);
+            ids.add(QueueId.beginningOf(
+                    sha256.digest(new QueueOutput().number(index).toBytes())));
         }
         return ids;
     }
