@@ -68,8 +68,8 @@ final class ReleasedPeersIT {
 
         assertCallsPass(worker, caller);
         if (isWorkerReleased) {
- assertCallsWait(worker, caller);
-}
+            assertCallsWait(worker, caller);
+        }
         assertJobsPass(worker, caller);
         assertMcpPassesOverStdio(worker, caller);
         assertMcpPassesOverHttp(worker, caller);
@@ -94,7 +94,8 @@ final class ReleasedPeersIT {
     private static void assertCallsWait(Member worker, Member caller) throws IOException {
         try (Running first = caller.start("call team slow --wait one");
                 Running second = caller.start("call team slow --wait two");
-                Running service = worker.start("serve team slow --concurrency 1 --", "sh", "-c", "sleep 3; tr a-z A-Z")) {
+                Running service =
+                        worker.start("serve team slow --concurrency 1 --", "sh", "-c", "sleep 3; tr a-z A-Z")) {
             service.await("serving");
             assertThat(first.await("ONE") + second.await("TWO")).isEqualTo("ONETWO");
         }

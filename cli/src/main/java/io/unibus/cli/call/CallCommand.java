@@ -63,7 +63,10 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
             description = "Take a worker only from this member, by endpoint or signed name; repeatable. Default: any.")
     private List<String> workers = List.of();
 
-    @Option(names = "--wait", description = "Wait for a worker with a free slot, until --timeout. Default: fail at once if there is none.")
+    @Option(
+            names = "--wait",
+            description =
+                    "Wait for a worker with a free slot, until --timeout. Default: fail at once if there is none.")
     private boolean waits;
 
     @Mixin

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** A job of a queue at one moment. Immutable. Only the library implements this interface, and it may gain methods. */
+/** A job of a queue at one moment. Immutable. Only the library implements this interface, and it may gain default methods. */
 public interface JobDetails {
     /**
      * The error of one attempt.
