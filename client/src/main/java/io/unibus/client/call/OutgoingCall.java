@@ -10,6 +10,14 @@ public interface OutgoingCall extends CallStream, AutoCloseable {
     /** Returns the instance that has the call now; empty while one is sought. */
     Optional<InstanceInfo> worker();
 
+    /**
+     * Runs an action once, when the reply has begun or the call is over. So a call that waits for a worker needs no thread that
+     * reads. The action must not block. The default implementation runs it at once.
+     */
+    default void whenReadable(Runnable action) {
+        action.run();
+    }
+
     /** Cancels the call unless it is over. */
     @Override
     default void close() {

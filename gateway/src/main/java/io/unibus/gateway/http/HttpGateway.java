@@ -27,6 +27,10 @@ public final class HttpGateway implements LoopbackServer.Handler {
 
     private static final int BODY_WAIT_SECONDS = 10;
 
+    /** The number of calls with {@code wait}. The other exchanges are left for other requests, such as handlers' answers. */
+    private static final int WAITING_CALLS = LIMITS.exchanges() * 3 / 4;
+
+    private final Semaphore waitingCalls = new Semaphore(WAITING_CALLS);
     private final Gateway gateway;
     private final Map<String, Conversation> streams = new ConcurrentHashMap<>();
 
@@ -99,6 +103,12 @@ public final class HttpGateway implements LoopbackServer.Handler {
         boolean isRaw = operation.equals("call")
                 && !exchange.header("Accept").orElse("").contains(Answers.EVENT_STREAM)
                 && !params.bool("two_way").orElse(false);
+        int waiting = params.bool("wait").orElse(false) ? 1 : 0;
+        if (!waitingCalls.tryAcquire(waiting)) {
+            throw new GatewayException(
+                    "overloaded",
+                    WAITING_CALLS + " calls with wait are open over HTTP: make fewer at once, or use gateway --stdio");
+        }
         try (Conversation conversation = new Conversation(gateway)) {
             exchange.onGone(conversation::giveUp);
             conversation.begin(operation, params, bytes);
@@ -111,6 +121,8 @@ public final class HttpGateway implements LoopbackServer.Handler {
             } else {
                 Answers.whole(exchange, conversation);
             }
+        } finally {
+            waitingCalls.release(waiting);
         }
     }
 

@@ -24,8 +24,8 @@ public record Route(String method, String path, String operation, Body body, Lis
 
     private static final String ROOM = "/rooms/{room}";
     private static final String START = "from after ago_ms max_age_ms saved";
-    private static final String TARGET = "timeout_ms header workers idempotent";
-    private static final String OFFER = "description concurrency allow";
+    private static final String TARGET = "timeout_ms header workers idempotent wait";
+    private static final String OFFER = "description concurrency allow confirms_end";
     private static final String JOB = "service lease_ms attempts priority group time_limit_ms backoff_ms header";
 
     /** All routes. */
@@ -68,7 +68,7 @@ public record Route(String method, String path, String operation, Body body, Lis
             get(ROOM + "/schedules", "schedules.list", ""),
             post(ROOM + "/schedules/{name}", "schedules.set", Body.OPTIONAL_CONTENT, JOB + " cron zone"),
             delete(ROOM + "/schedules/{name}", "schedules.remove"),
-            get(ROOM + "/work/{service}", "work", OFFER + " rate_starts rate_period_ms confirms_end"),
+            get(ROOM + "/work/{service}", "work", OFFER + " rate_starts rate_period_ms"),
             post("/streams/{stream}/progress", "progress", Body.FIELDS, ""),
             get("/streams/{stream}/steps/{name}", "steps.find", ""),
             post("/streams/{stream}/steps/{name}", "steps.store", Body.CONTENT, ""),

@@ -33,6 +33,7 @@ final class CallOperations {
         target = body.isPresent() ? target.bytes(body.get().type(), body.get().bytes()) : target;
         target = Params.duration(params, "timeout_ms").map(target::timeout).orElse(target);
         target = Params.endpoints(params, "workers").map(target::from).orElse(target);
+        target = params.bool("wait").map(target::waitForWorker).orElse(target);
         JsonMap headers = params.object("headers").orElse(Json.object());
         for (String name : headers.fields().keySet()) {
             target = target.header(name, headers.requiredText(name));
@@ -58,15 +59,26 @@ final class CallOperations {
     static void call(OpenRequest request, JsonMap params) {
         CallRequest target = target(params);
         BusRoom room = request.room(params);
-        try (OutgoingCall call = params.bool("two_way").orElse(false) ? room.call(target) : room.stream(target)) {
-            request.onCutShort(call::cancel);
-            request.sendTo(sinkOf(call));
-            request.items().open();
+        OutgoingCall call = params.bool("two_way").orElse(false) ? room.call(target) : room.stream(target);
+        request.onCutShort(call::cancel);
+        request.sendTo(sinkOf(call));
+        request.items().open();
+        call.whenReadable(() -> {
+            if (!request.isEnded()) {
+                request.gateway().threads().execute(() -> passReply(call, request));
+            }
+        });
+    }
+
+    private static void passReply(OutgoingCall call, OpenRequest request) {
+        try (call) {
             if (passParts(call, request)) {
                 request.succeed(call.worker()
                         .map(worker -> Json.object().with("worker", JsonViews.instance(worker)))
                         .orElse(Json.object()));
             }
+        } catch (RuntimeException | Error e) {
+            request.fail(GatewayException.of(e));
         }
     }
 
@@ -125,12 +137,14 @@ final class CallOperations {
 
     static void serve(OpenRequest request, JsonMap params) {
         ServiceOffer offer = Params.offer(params);
+        boolean confirmsEnd = params.bool("confirms_end").orElse(false);
         BusRoom room = request.roomUntilItEnds(params);
-        IncomingStream.offer(request, () -> room.serve(offer, call -> handle(request, call)));
+        IncomingStream.offer(request, () -> room.serve(offer, call -> handle(request, call, confirmsEnd)));
     }
 
-    private static void handle(OpenRequest service, IncomingCall call) {
-        IncomingStream incoming = new IncomingStream(service, part -> call.send(part.type(), part.bytes()));
+    private static void handle(OpenRequest service, IncomingCall call, boolean confirmsEnd) {
+        IncomingStream incoming =
+                new IncomingStream(service, confirmsEnd, part -> call.send(part.type(), part.bytes()));
         try {
             if (IncomingStream.announce(service, incoming.stream(), describe(call), 0)) {
                 // Another thread reads, since the program may finish while that waits for a part.
@@ -141,6 +155,7 @@ final class CallOperations {
             }
         } catch (InterruptedException e) {
             incoming.lost(reasonOfEnd(call));
+            incoming.awaitEnd();
             Thread.currentThread().interrupt();
         }
     }

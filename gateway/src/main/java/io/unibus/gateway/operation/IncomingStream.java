@@ -13,23 +13,31 @@ import io.unibus.gateway.view.Item;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** An incoming call, between the client's handler, which waits here, and the program that answers. Thread-safe. */
 final class IncomingStream {
     private record Answer(Optional<Content> last, Optional<CallException> error) {}
 
     private final OpenRequest stream;
+    private final boolean confirmsEnd;
+
+    /** The reason why the call has ended before the program's answer. */
+    private final AtomicReference<@Nullable CallException> loss = new AtomicReference<>();
 
     /** The program's answer; empty if the stream has ended without one. */
     private final CompletableFuture<Optional<Answer>> answer = new CompletableFuture<>();
 
     /**
      * @param service the request of {@code serve}
+     * @param confirmsEnd whether the program reports the end of a cancelled handler
      * @param sender sends a part before the last
      */
-    IncomingStream(OpenRequest service, Consumer<Content> sender) {
+    IncomingStream(OpenRequest service, boolean confirmsEnd, Consumer<Content> sender) {
+        this.confirmsEnd = confirmsEnd;
         this.stream = service.session().incoming(new PartSink() {
             @Override
             public void send(Content part) {
@@ -96,6 +104,10 @@ final class IncomingStream {
         } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
+        CallException reason = loss.get();
+        if (reason != null) {
+            throw reason;
+        }
         given.flatMap(Answer::error).ifPresent(error -> {
             throw error;
         });
@@ -103,9 +115,21 @@ final class IncomingStream {
         return given.isPresent();
     }
 
-    /** Ends it for both sides. */
+    /** Tells the program that the call is over. The stream stays open if the program will confirm its handler's end. */
     void lost(CallException reason) {
-        answer.complete(Optional.of(new Answer(Optional.empty(), Optional.of(reason))));
-        stream.abort(GatewayException.of(reason));
+        if (stream.isEnded() || !loss.compareAndSet(null, reason)) {
+            return;
+        }
+        if (confirmsEnd) {
+            stream.items().close();
+            stream.session().outlet().cancelled(stream.id(), GatewayException.of(reason));
+        } else {
+            stream.abort(GatewayException.of(reason));
+        }
+    }
+
+    /** Keeps the slot of a lost call until its stream ends, which it does at the latest with the session. */
+    void awaitEnd() {
+        var unused = answer.join();
     }
 }

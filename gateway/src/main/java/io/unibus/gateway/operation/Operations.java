@@ -46,8 +46,8 @@ public final class Operations {
                     Kind.SHORT,
                     Place.OWN_THREAD,
                     (request, params) -> request.succeed(HistoryPager.page(request, params))),
-            entry("request", Kind.WAITING, Place.IN_ORDER, CallOperations::request),
-            entry("call", Kind.STREAM, Place.OWN_THREAD, CallOperations::call),
+            entry("request", Kind.WAITING, Place.CALLS, CallOperations::request),
+            entry("call", Kind.STREAM, Place.CALLS, CallOperations::call),
             entry("serve", Kind.STREAM, Place.REGISTRY, CallOperations::serve),
             plain("present", CallOperations::present),
             entry("presence", Kind.STREAM, Place.WORKER, CallOperations::presence),
@@ -113,6 +113,7 @@ public final class Operations {
                 .with("version", request.gateway().version())
                 .with("endpoint", request.client().endpoint().nkey())
                 .with("queues", true)
+                .with("waits", true)
                 .with("limits", GatewayLimits.toJson());
     }
 

@@ -26,9 +26,10 @@ final class WorkOperations {
 
     static void work(OpenRequest request, JsonMap params) {
         ServiceOffer offer = JobParams.offer(params);
-        Duration stop = params.bool("confirms_end").orElse(false) ? Params.LONGEST : UNCONFIRMED_STOP;
+        boolean confirmsEnd = params.bool("confirms_end").orElse(false);
         JobQueue jobs = request.roomUntilItEnds(params).jobs();
-        Duration patience = jobs.isQueue() ? stop : Duration.ZERO;
+        Duration unconfirmed = jobs.isQueue() ? UNCONFIRMED_STOP : Duration.ZERO;
+        Duration patience = confirmsEnd ? Params.LONGEST : unconfirmed;
         RunningJobs running = request.gateway().jobs();
         CompletableFuture<ServiceHandle> offered = new CompletableFuture<>(); // a handler may begin before work returns
         Runnable withdraw = () -> offered.join().close();

@@ -12,6 +12,8 @@ public final class GatewayLimits {
     static final int REQUESTS = 4096;
     static final long REQUEST_BYTES = 32L << 20;
     static final int STREAMS = 1024;
+    static final int WAITING_CALLS = 32_768;
+    static final long WAITING_BYTES = 32L << 20;
     static final int WINDOW_ITEMS = 256;
     static final int WINDOW_BYTES = 1 << 20;
 
@@ -30,6 +32,12 @@ public final class GatewayLimits {
     @GuardedBy("this")
     private int streams;
 
+    @GuardedBy("this")
+    private int waitingCalls;
+
+    @GuardedBy("this")
+    private long waitingBytes;
+
     GatewayLimits() {}
 
     public static JsonMap toJson() {
@@ -38,6 +46,8 @@ public final class GatewayLimits {
                 .with("requests", REQUESTS)
                 .with("request_bytes", REQUEST_BYTES)
                 .with("streams", STREAMS)
+                .with("waiting_calls", WAITING_CALLS)
+                .with("waiting_bytes", WAITING_BYTES)
                 .with("window_items", WINDOW_ITEMS)
                 .with("window_bytes", WINDOW_BYTES);
     }
@@ -62,6 +72,23 @@ public final class GatewayLimits {
         requests += sign;
         requestBytes += (long) sign * bytes;
         streams += isStream ? sign : 0;
+    }
+
+    /** Counts a call with {@code wait} like {@link #admit}, but apart, so that such calls keep no other request out. */
+    synchronized Runnable admitWaiting(int bytes) {
+        if (waitingCalls >= WAITING_CALLS || waitingBytes + bytes > WAITING_BYTES) {
+            throw new GatewayException(
+                    "overloaded",
+                    "the gateway has " + waitingCalls + " waiting calls of " + waitingBytes
+                            + " bytes, and takes no more: wait for answers, or submit jobs");
+        }
+        countWaiting(1, bytes);
+        return () -> countWaiting(-1, bytes);
+    }
+
+    private synchronized void countWaiting(int sign, int bytes) {
+        waitingCalls += sign;
+        waitingBytes += (long) sign * bytes;
     }
 
     public PartBudget parts() {

@@ -114,12 +114,20 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             case WORKER -> gateway.workers();
             case OWN_THREAD -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
+            case CALLS -> gateway.queues().forKey(new QueueKey(this, "calls", params.requiredText("room")));
             case REGISTRY ->
                 gateway.queues()
                         .forKey(new QueueKey(Operation.Place.REGISTRY, "registry", params.requiredText("room")));
         };
-        Runnable release = gateway.limits().admit(bytes, operation.kind() == OpenRequest.Kind.STREAM);
-        Executor cleaner = operation.place() == Operation.Place.REGISTRY ? place : gateway.threads();
+        Runnable release = operation.place() == Operation.Place.CALLS
+                        && params.bool("wait").orElse(false)
+                ? gateway.limits().admitWaiting(bytes)
+                : gateway.limits().admit(bytes, operation.kind() == OpenRequest.Kind.STREAM);
+        Executor cleaner = switch (operation.place()) {
+            case REGISTRY -> place;
+            case CALLS -> gateway.queues().forKey(Operation.Place.CALLS); // thousands may end at once
+            default -> gateway.threads();
+        };
         OpenRequest request = add(new OpenRequest(this, id, origin, operation.kind(), cleaner, release));
         if (method.equals("call") && params.get("two_way").equals(Optional.of(Json.of(true)))) {
             request.expectParts();

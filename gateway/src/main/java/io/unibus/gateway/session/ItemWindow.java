@@ -222,7 +222,7 @@ public final class ItemWindow {
     }
 
     /** Drops what waits, and sends nothing from now on. */
-    synchronized void close() {
+    public synchronized void close() {
         isClosed = true;
         backlog.clear();
         countBacklog(-backlogBytes);

@@ -17,6 +17,8 @@ public record Operation(OpenRequest.Kind kind, Place place, BiConsumer<OpenReque
         OWN_THREAD,
         /** After the session's earlier requests of this method in this room. */
         IN_ORDER,
+        /** After the beginnings of the session's earlier calls in this room, whatever their method. */
+        CALLS,
         /** After the earlier beginnings and ends of such streams in this room, so that a name that was given up is free. */
         REGISTRY
     }

@@ -257,6 +257,7 @@ paths:
         - $ref: "#/components/parameters/header"
         - $ref: "#/components/parameters/workers"
         - $ref: "#/components/parameters/idempotent"
+        - $ref: "#/components/parameters/wait"
         - $ref: "#/components/parameters/two_way"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
@@ -280,6 +281,7 @@ paths:
         - $ref: "#/components/parameters/header"
         - $ref: "#/components/parameters/workers"
         - $ref: "#/components/parameters/idempotent"
+        - $ref: "#/components/parameters/wait"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "200":
@@ -296,6 +298,7 @@ paths:
         - $ref: "#/components/parameters/description"
         - $ref: "#/components/parameters/concurrency"
         - $ref: "#/components/parameters/allow"
+        - $ref: "#/components/parameters/confirms_end"
       responses:
         "200":
           description: Events.
@@ -666,6 +669,7 @@ components:
     timeout_ms: {name: timeout_ms, in: query, schema: {type: integer, format: int64}, description: "0 is none."}
     header: {name: header, in: query, schema: {type: array, items: {type: string}}, description: "A header of the call or job, as NAME:VALUE."}
     workers: {name: workers, in: query, schema: {type: array, items: {type: string}}, description: "Only these endpoints may answer."}
+    wait: {name: wait, in: query, schema: {type: boolean}, description: "Waits until the time-out for a worker with a free slot."}
     idempotent: {name: idempotent, in: query, schema: {type: boolean}, description: "Another worker may repeat it."}
     two_way: {name: two_way, in: query, schema: {type: boolean}, description: "Further parts follow by `send`, until `finish`. The answer is a stream of events."}
     description: {name: description, in: query, schema: {type: string}}
@@ -686,7 +690,7 @@ components:
     zone: {name: zone, in: query, schema: {type: string}, description: "A time zone such as Europe/Berlin; UTC by default."}
     rate_starts: {name: rate_starts, in: query, schema: {type: integer, format: int64}, description: "The jobs that all workers together may start within `rate_period_ms`. Needs a queue."}
     rate_period_ms: {name: rate_period_ms, in: query, schema: {type: integer, format: int64}, description: "The period of `rate_starts`."}
-    confirms_end: {name: confirms_end, in: query, schema: {type: boolean}, description: "Promises to finish or delete the stream of a cancelled job when its handler has ended. A queue waits for that."}
+    confirms_end: {name: confirms_end, in: query, schema: {type: boolean}, description: "Promises to finish or delete the stream of a cancelled call or job when its handler has ended. Its slot is taken until then."}
     duration_ms: {name: duration_ms, in: query, required: true, schema: {type: integer, format: int64}, description: "How long the job sleeps."}
     permanent: {name: permanent, in: query, schema: {type: boolean}, description: "Fails the job for good."}
     retry_after_ms: {name: retry_after_ms, in: query, schema: {type: integer, format: int64}, description: "Fails this attempt. The next one begins after this time instead of the backoff."}
@@ -704,6 +708,7 @@ components:
         endpoint: {type: string}
         limits: {$ref: "#/components/schemas/Limits"}
         queues: {type: boolean}
+        waits: {type: boolean}
     Limits:
       type: object
       required: [line_bytes, requests, request_bytes, streams, window_items, window_bytes]
@@ -711,6 +716,8 @@ components:
         line_bytes: {type: integer, format: int64}
         requests: {type: integer, format: int64}
         request_bytes: {type: integer, format: int64}
+        waiting_calls: {type: integer, format: int64}
+        waiting_bytes: {type: integer, format: int64}
         streams: {type: integer, format: int64}
         window_items: {type: integer, format: int64}
         window_bytes: {type: integer, format: int64}

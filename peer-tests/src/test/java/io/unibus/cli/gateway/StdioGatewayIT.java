@@ -106,6 +106,56 @@ final class StdioGatewayIT {
     }
 
     @Test
+    void thousandsOfWaitingCallsKeepTheirOrderAndHoldUpNothing() throws Exception {
+        roomWithBob("burst", false);
+        String target = "'room':'burst','service':'slow','wait':true,'timeout_ms':0,'text':";
+        int threads = Thread.activeCount();
+        List<Json> calls = new ArrayList<>();
+        for (int i = 0; i < 5_000; i++) {
+            calls.add(alice.begin(i % 2 == 0 ? "request" : "call", target + "'" + i + "'"));
+        }
+        alice.notification(calls.get(4_999), "open");
+        assertThat(Thread.activeCount()).isLessThan(threads + 100);
+
+        Json service = alice.open("serve", "'room':'burst','service':'slow','concurrency':1");
+        for (int i = 0; i < 50; i++) {
+            Json incoming = alice.item(service).get("stream").orElseThrow();
+            assertThat(alice.text(incoming)).isEqualTo(String.valueOf(i));
+            alice.ask("send", "'stream':" + incoming + ",'text':'done'");
+            alice.tell("finish", incoming, "");
+        }
+        assertThat(alice.result(calls.get(0)).text("text")).contains("done");
+        alice.notification(calls.get(1), "open");
+        assertThat(alice.text(calls.get(1))).isEqualTo("done");
+        alice.tell("cancel", service, "");
+        for (Json call : calls) {
+            alice.tell("cancel", call, "");
+        }
+        Json late = alice.open("call", "'room':'burst','service':'none','wait':true,'timeout_ms':50");
+        assertThat(alice.errorCode(late)).isEqualTo("no-worker");
+    }
+
+    @Test
+    void cancelledCallKeepsItsSlotUntilItsHandlerHasEnded() throws Exception {
+        roomWithBob("slot", false);
+        String target = "'room':'slot','service':'infer'";
+        Json service = alice.open("serve", target + ",'concurrency':1,'confirms_end':true");
+        Json first = alice.begin("request", target);
+        Json handler = alice.item(service).get("stream").orElseThrow();
+        alice.notification(handler, "end");
+        alice.tell("cancel", first, "");
+        alice.notification(handler, "cancelled");
+
+        assertThat(alice.errorCode(alice.begin("request", target))).isEqualTo("busy");
+
+        Json next = alice.begin("request", target + ",'wait':true");
+        alice.tell("finish", handler, "'text':'late'");
+        alice.tell("finish", alice.item(service).get("stream").orElseThrow(), "'text':'next'");
+        assertThat(alice.result(next).text("text")).contains("next");
+        assertThat(alice.of(handler)).isEmpty();
+    }
+
+    @Test
     void messagesKeepTheirOrderAndTheirBytes() throws Exception {
         BusRoom room = roomWithBob("order", true);
         Json stream = alice.open("subscribe", "'room':'order'");

@@ -4,10 +4,12 @@ import io.unibus.client.CallException;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.message.MessageLimits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /** A call for the threads of its caller. */
 final class CallerHandle extends CallHandle implements OutgoingCall {
@@ -43,6 +45,18 @@ final class CallerHandle extends CallHandle implements OutgoingCall {
         synchronized (lock) {
             return side.worker();
         }
+    }
+
+    @Override
+    public void whenReadable(Runnable action) {
+        Executor threads = clock.runtime().executor(ClientRuntime.Work.CALLS);
+        synchronized (lock) {
+            if (!side.isOver() && !side.in.hasWaiting() && !side.in.wasRead()) {
+                var unused = side.change().thenRunAsync(() -> whenReadable(action), threads);
+                return;
+            }
+        }
+        action.run();
     }
 
     /** Sends the bytes of a stream as they come, and closes it. Cancels the call if it cannot be read. */
