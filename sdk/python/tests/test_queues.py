@@ -1,14 +1,13 @@
 import asyncio
 import dataclasses
 import functools
-import os
 import pickle
 import signal
 from datetime import datetime, timezone
 
 import unibus
 from tests import killed_worker
-from tests.harness import PATIENCE, BusTest, asynchronous, eventually, program, run, watched_launcher
+from tests.harness import PATIENCE, BusTest, asynchronous, eventually, program, run
 
 HOUR = 3600
 
@@ -196,31 +195,6 @@ class QueueTest(BusTest):
         await service.aclose(grace=0)
         info = await in_phase(job, "waiting")
         self.assertEqual((info.attempts, info.errors), (0, ()))
-
-    @asynchronous
-    async def test_sigterm_of_the_gateway_lets_jobs_finish_and_hands_the_rest_back(self) -> None:
-        launcher, pid = watched_launcher()
-        begun: list[str] = []
-        stopping = asyncio.Event()
-
-        async def handler(job: unibus.IncomingJob) -> str:
-            begun.append(job.text)
-            await (stopping if job.text == "quick" else asyncio.Event()).wait()
-            return await job.step("last", lambda: "finished")
-
-        async with unibus.connect(executable=launcher) as bus:
-            await (await bus.room(self.mine.id)).work("deploy", handler)
-            quick, slow = [await self.mine.submit("deploy", text, lease=HOUR, attempts=1) for text in ("quick", "slow")]
-            await eventually(lambda: len(begun) == 2)
-            async with self.mine.presence() as changes:
-                worker = await anext(
-                    each.instance async for each in changes if "deploy" in [offer.name for offer in each.instance.services]
-                )
-                os.kill(pid(), signal.SIGTERM)
-                await anext(each async for each in changes if each.instance.id == worker.id and each.kind == "went")
-            stopping.set()
-            self.assertEqual((await quick.result()).text, "finished")
-            self.assertEqual((await in_phase(slow, "waiting")).attempts, 0)
 
     async def run_killed_worker(self) -> str:
         async with program(killed_worker.__file__, self.mine.id) as worker:

@@ -3,6 +3,7 @@
 from ._attempts import IncomingJob, JobHandler
 from ._bus import Bus, Connecting, connect
 from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError
+from ._hooks import Hook, Operation
 from ._jobs import BulkSubmitError, Job
 from ._room import Room
 from ._services import CallHandler, IncomingCall, Service
@@ -32,6 +33,7 @@ from ._values import (
     RoomInfo,
     ServiceInfo,
     ServiceStats,
+    json_content,
 )
 
 __all__ = [
@@ -45,6 +47,7 @@ __all__ = [
     "Event",
     "FailedAttempt",
     "GatewayError",
+    "Hook",
     "IncomingCall",
     "IncomingJob",
     "Instance",
@@ -61,6 +64,7 @@ __all__ = [
     "JobSleep",
     "Member",
     "Message",
+    "Operation",
     "Page",
     "Payload",
     "PermanentError",
@@ -79,4 +83,5 @@ __all__ = [
     "Stream",
     "UnibusError",
     "connect",
+    "json_content",
 ]

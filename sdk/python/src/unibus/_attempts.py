@@ -6,14 +6,16 @@ import asyncio
 import contextlib
 import inspect
 import json
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Protocol, TypeVar, overload
 
 from . import _wire
 from ._errors import CallError, JobSleep
-from ._gateway import Exchange, Gateway
-from ._values import Content, Payload
+from ._exchange import Exchange
+from ._gateway import Gateway
+from ._hooks import NO_SCOPE, Scope, ScopedHandler
+from ._values import Content, Payload, json_content
 from ._wire import Json
 
 _T = TypeVar("_T")
@@ -46,11 +48,8 @@ class _Attached(Content):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class IncomingJob(_Attached):
-    """A job as its handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once.
-
-    Outside a queue, `progress`, `step` and `sleep` fail as ``room-not-a-queue``.
-    """
+class _JobFields(_Attached):
+    """What the jobs of asynchronous and blocking handlers have in common."""
 
     id: str
     service: str
@@ -62,8 +61,16 @@ class IncomingJob(_Attached):
 
     @property
     def cancellation(self) -> str | None:
-        """The code with which the queue has cancelled the handler's task, such as ``cancelled`` or ``time-limit``."""
+        """The code with which the queue has cancelled the handler, such as ``cancelled`` or ``time-limit``."""
         return self._attempt.cancellation() if hasattr(self, "_attempt") else None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class IncomingJob(_JobFields):
+    """A job as its handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once.
+
+    Outside a queue, `progress`, `step` and `sleep` fail as ``room-not-a-queue``.
+    """
 
     async def progress(self, text: str) -> None:
         """Reports how far the job is, in at most 256 bytes. The queue stores at most one report a second."""
@@ -121,10 +128,9 @@ def encode_step(name: str, value: object) -> Content:
         with contextlib.suppress(UnicodeEncodeError):  # only JSON can hold half of a surrogate pair
             return Content(value.encode(), _TEXT)
     try:
-        text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), allow_nan=False)
+        return json_content(value)
     except (TypeError, ValueError) as error:
         raise TypeError(f"the step {name!r} must return bytes or a JSON value: {error}") from None
-    return Content(text.encode(errors="backslashreplace"), _JSON)
 
 
 def decode_step(stored: Content) -> object:
@@ -133,20 +139,31 @@ def decode_step(stored: Content) -> object:
     return stored.text if stored.type == _TEXT else stored.data
 
 
-def attach(job: IncomingJob, attempt: Attempt) -> None:
+def attach(job: _JobFields, attempt: Attempt) -> None:
     object.__setattr__(job, "_attempt", attempt)
 
 
-async def run_handler(handler: JobHandler, job: IncomingJob) -> Payload | None:
+async def run_handler(handler: JobHandler, job: IncomingJob, scope: Scope = NO_SCOPE) -> Payload | None:
     """Runs a handler until it ends or its job sleeps."""
+    if isinstance(handler, ScopedHandler):
+        return await handler(job, scope)
+    with scope, until_asleep(job):
+        result = handler(job)
+        if not inspect.isawaitable(result):
+            raise TypeError(f"the handler of {job.service!r} must be declared with `async def`, or be wrapped in unibus.in_thread()")
+        return _wire.sendable(await result)
+    return None
+
+
+@contextlib.contextmanager
+def until_asleep(job: _JobFields) -> Iterator[None]:
     try:
-        return await handler(job)
+        yield
     except (KeyboardInterrupt, SystemExit, GeneratorExit):
         raise
     except BaseException:  # a task group wraps the JobSleep of one of its tasks
         if not job._attempt.asleep:
             raise
-        return None
 
 
 def incoming_job(gateway: Gateway, exchange: Exchange, wire: Json) -> IncomingJob:

@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
+import functools
 import os
 from collections.abc import Generator, Iterable, Sequence
 from types import TracebackType
 from typing import Any
 
 from . import _wire
-from ._errors import GatewayError
-from ._gateway import Gateway
+from ._connection import Connection, Link, Settings, require
+from ._hooks import Hook
 from ._room import Room
-from ._services import GRACE_SECONDS, Service
+from ._services import GRACE_SECONDS
+from ._sigterm import on_sigterm
 from ._streams import Stream
 from ._values import Event, Invitation, InvitationString, Retention, RoomInfo
 from ._wire import Json
@@ -30,6 +31,8 @@ def connect(
     options: Sequence[str] = (),
     executable: _Path = "unibus",
     timeout: float | None = 120.0,
+    wait: bool = False,
+    hook: Hook | None = None,
 ) -> Connecting:
     """Starts ``unibus gateway --stdio`` and connects. Use it with ``async with``, or await it and call `Bus.aclose` later.
 
@@ -42,18 +45,19 @@ def connect(
         options: Further options of ``unibus gateway``.
         executable: The command ``unibus``: a name on the ``PATH``, or a path.
         timeout: The seconds that the start may take. In a checkout, the first start builds the jar.
+        wait: Whether calls wait for a worker with a free slot, unless they say otherwise.
+        hook: Surrounds each outgoing and incoming call and job, for logs, metrics and traces.
     """
     named = {"profile": profile, "identity": identity, "url": url, "ca": ca, "state": state}
     given = [f"--{name}={os.fspath(value)}" for name, value in named.items() if value is not None]
-    return Connecting([os.fspath(executable), "gateway", "--stdio", *given, *options], timeout)
+    return Connecting(Settings([os.fspath(executable), "gateway", "--stdio", *given, *options], timeout, wait, hook))
 
 
 class Connecting:
     """The result of `connect`, for ``async with`` or ``await``."""
 
-    def __init__(self, command: Sequence[str], timeout: float | None) -> None:
-        self._command = command
-        self._timeout = timeout
+    def __init__(self, settings: Settings) -> None:
+        self._settings = settings
 
     def __await__(self) -> Generator[Any, None, Bus]:
         return self._connect().__await__()
@@ -66,35 +70,25 @@ class Connecting:
         await self._bus.aclose()
 
     async def _connect(self) -> Bus:
-        gateway = Gateway()
-        try:
-            return Bus(gateway, await asyncio.wait_for(gateway.start(self._command), self._timeout))
-        except BaseException as error:
-            gateway.kill()  # it has nothing to deliver
-            await gateway.close()
-            if isinstance(error, asyncio.TimeoutError):
-                message = f"the gateway did not connect within {self._timeout} s: try `unibus status`, or give connect() a longer timeout"
-                raise GatewayError("gateway-timeout", message) from None
-            raise
+        return Bus(await Connection.start(self._settings))
 
 
 class Bus:
     """One identity on the bus, for the event loop that connected it. The gateway reconnects by itself. Durations are seconds."""
 
-    def __init__(self, gateway: Gateway, hello: Json) -> None:
-        self.endpoint: str = hello["endpoint"]
+    def __init__(self, link: Link) -> None:
+        self.endpoint: str = link.hello["endpoint"]
         """The public name of this identity, by which others invite it."""
-        self.version: str = hello["version"]
+        self.version: str = link.hello["version"]
         """The version of the gateway."""
-        self._gateway = gateway
-        self._services: set[Service] = set()
+        self._link = link
 
     def __repr__(self) -> str:
         return f"<Bus {self.endpoint}>"
 
     async def room(self, room: str) -> Room:
         """Joins a room that this identity is a member of, by subject or id."""
-        return self._room(await self._gateway.request("rooms.join", {"room": room}))
+        return self._room(await self._link.request("rooms.join", {"room": room}))
 
     async def create_room(
         self,
@@ -110,28 +104,28 @@ class Bus:
         A `queue` holds jobs, and keeps each until it has ended. `history` then gives its size, and how long it keeps ended jobs.
         """
         if queue:
-            self._gateway.require_queues()
+            require(self._link, "queues", "queues")
         kept: Json | bool | None = True if history else None
         if isinstance(history, Retention):
             kept = {"max_age_ms": _wire.millis(history.max_age), "max_bytes": history.max_bytes}
         params = {"subject": subject, "history": kept, "queue": queue, "encrypted": encrypted, "name": name}
-        return self._room(await self._gateway.request("rooms.create", params))
+        return self._room(await self._link.request("rooms.create", params))
 
     async def rooms(self) -> list[RoomInfo]:
         """Lists the rooms of this identity."""
-        return [_wire.room(each) for each in (await self._gateway.request("rooms.list", {}))["rooms"]]
+        return [_wire.room(each) for each in (await self._link.request("rooms.list", {}))["rooms"]]
 
     async def leave(self, room: str) -> None:
         """Leaves a room, or declines an invitation to it."""
-        await self._gateway.request("rooms.leave", {"room": room})
+        await self._link.request("rooms.leave", {"room": room})
 
     async def invitations(self) -> list[Invitation]:
         """Lists the rooms that wait for `room` or `leave`."""
-        return [_wire.invitation(each) for each in (await self._gateway.request("invitations.list", {}))["invitations"]]
+        return [_wire.invitation(each) for each in (await self._link.request("invitations.list", {}))["invitations"]]
 
     async def accept_invitations_from(self, *endpoints: str) -> None:
         """Joins the encrypted rooms that these endpoints invite to, from now on. `events` reports each as ``room-joined``."""
-        await self._gateway.request("invitations.accept", {"from": endpoints})
+        await self._link.request("invitations.accept", {"from": endpoints})
 
     async def create_invitation_string(
         self,
@@ -145,33 +139,36 @@ class Bus:
     ) -> InvitationString:
         """Makes a string with which somebody joins the bus, and `room`, by ``unibus join``."""
         params = {"name": name, "room": room, "uses": uses, "lifetime_ms": _wire.millis(lifetime), "admin": admin}
-        return _wire.invitation_string(await self._gateway.request("strings.create", params | {"urls": _wire.strings(urls)}))
+        return _wire.invitation_string(await self._link.request("strings.create", params | {"urls": _wire.strings(urls)}))
 
     async def invitation_strings(self) -> list[InvitationString]:
         """Lists the invitation strings, without their secrets."""
-        return [_wire.invitation_string(each) for each in (await self._gateway.request("strings.list", {}))["strings"]]
+        return [_wire.invitation_string(each) for each in (await self._link.request("strings.list", {}))["strings"]]
 
     async def revoke_invitation_string(self, id: str) -> InvitationString:
         """Makes an invitation string useless."""
-        return _wire.invitation_string(await self._gateway.request("strings.revoke", {"id": id}))
+        return _wire.invitation_string(await self._link.request("strings.revoke", {"id": id}))
 
     def events(self) -> Stream[Event]:
         """Reports connections, invitations, changes of members and losses."""
-        return Stream(self._gateway, self._gateway.begin("events", {}), _wire.event)
+        return self._link.on_loop(lambda connection: Stream(connection.gateway, connection.gateway.begin("events", {}), _wire.event))
 
-    async def run(self) -> None:
-        """Waits until the bus is closed, while its services work. Raises `GatewayError` if the gateway dies."""
-        await self._gateway.until_closed()
+    async def run(self, *, drain: float | None = None) -> None:
+        """Waits until the bus is closed, while its services work. Raises `GatewayError` if the gateway dies.
 
-    async def aclose(self) -> None:
-        """Gives running handlers 5 s, hands their jobs back, lets what was published go out, and waits until the gateway has ended."""
-        try:
-            for service in list(self._services):
-                service._withdraw()  # before any wait, since the loop may be cancelling the handlers too
-            closer = asyncio.current_task()
-            await asyncio.gather(*(service._close(GRACE_SECONDS, closer) for service in list(self._services)))
-        finally:
-            await self._gateway.close()
+        With `drain`, SIGTERM closes the bus: its services take nothing new, and running handlers get that many seconds.
+        This needs the main thread. A further SIGTERM changes nothing.
+        """
+        if drain is None:
+            await self._link.until_closed()
+            return
+        _wire.millis(drain)  # refuses what is no duration
+        with on_sigterm(self._link.on_loop(lambda connection: functools.partial(connection.close_soon, drain))):
+            await self._link.until_closed()
+
+    async def aclose(self, grace: float = GRACE_SECONDS) -> None:
+        """Gives running handlers `grace` seconds, hands their jobs back, lets what was published go out, and ends the gateway."""
+        await self._link.close(grace)
 
     def _room(self, wire: Json) -> Room:
-        return Room(self._gateway, self._services, _wire.room(wire))
+        return Room(self._link, _wire.room(wire))

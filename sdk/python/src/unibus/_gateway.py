@@ -9,14 +9,17 @@ import itertools
 import json
 import logging
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 
+from . import _wire
 from ._errors import GatewayError, UnibusError, error_of
+from ._exchange import Exchange, Home
 from ._process import GatewayProcess
+from ._waiting import WaitingCalls
 from ._wire import Json
 
 _log = logging.getLogger("unibus")
-_encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
+_decode = json.JSONDecoder().raw_decode
 
 _PROTOCOL = 1
 _HANDOVER_SECONDS = 10.0
@@ -24,54 +27,8 @@ _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work"})
 _STREAMS = _LISTENERS | {"history", "call"}
 _PARTS = frozenset({"send", "finish", "progress", "steps.find", "steps.store", "sleep"})
-
-
-class Exchange:
-    """The state of one request, or of one incoming call or job."""
-
-    def __init__(self, id: int | str, method: str = "", line: bytes = b"") -> None:
-        self.id = id
-        self.method = method
-        self.unwritten = line
-        self.size = len(line)
-        self.awaited = False
-        self.opened = False
-        self.cancelled = False
-        self.items: deque[Json] = deque()
-        self.result: Json | None = None
-        self.error: UnibusError | None = None
-        self.on_item: Callable[[Json], None] = self.items.append
-        self.on_error: Callable[[UnibusError], object] | None = None
-        self._changed = asyncio.Event()
-
-    @property
-    def ended(self) -> bool:
-        return self.result is not None or self.error is not None
-
-    def wake(self) -> None:
-        self._changed.set()
-
-    def fail(self, error: UnibusError) -> None:
-        self.error = error
-        self.wake()
-        if self.on_error:
-            self.on_error(error)
-
-    def check(self) -> None:
-        if self.error:
-            raise copy.copy(self.error)  # each waiter gets its own traceback
-
-    async def until(self, condition: Callable[[], object] = lambda: False) -> None:
-        """Waits for the condition, or for the end."""
-        while not (self.ended or condition()):
-            self._changed.clear()
-            await self._changed.wait()
-
-    async def at_most(self, seconds: float, condition: Callable[[], object] = lambda: False) -> None:
-        """Waits like `until`, but gives up in silence."""
-        if not (self.ended or condition()):
-            with contextlib.suppress(asyncio.TimeoutError):
-                await asyncio.wait_for(self.until(condition), seconds)
+# Results and acknowledgements go out at once, since the next handler may hold the loop for long.
+_BATCHED = frozenset({"request", "publish"})
 
 
 class Gateway:
@@ -82,7 +39,8 @@ class Gateway:
     """
 
     def __init__(self) -> None:
-        self._loop = asyncio.get_running_loop()
+        self.home = Home()
+        self.ended: asyncio.Future[None] = self.home.loop.create_future()
         self._process = GatewayProcess(self._receive, self._on_end)
         self._ids = itertools.count(1)
         self._open: dict[int | str, Exchange] = {}
@@ -93,12 +51,12 @@ class Gateway:
         self._parts: deque[Exchange] = deque()
         self._requests: deque[Exchange] = deque()
         self._calls: deque[Exchange] = deque()
+        self._waiting_calls = WaitingCalls(self.home.loop, 0, 0)
+        self._open_requests = 0
         self._open_bytes = 0
         self._open_streams = 0
         self._limits = {"line_bytes": 1024, "requests": 4, "request_bytes": 4096, "streams": 0}  # enough for hello
-        self._has_queues = False
         self._failure: GatewayError | None = None
-        self._ended = asyncio.Event()
 
     async def start(self, command: Sequence[str]) -> Json:
         """Starts the process, and returns its answer to ``hello``."""
@@ -107,13 +65,8 @@ class Gateway:
         if hello["protocol"] != _PROTOCOL:
             raise GatewayError("gateway-version", f"unibus {hello['version']} speaks another protocol: install the package of that release")
         self._limits = hello["limits"]
-        self._has_queues = hello.get("queues", False)
+        self._waiting_calls = WaitingCalls(self.home.loop, self._limits.get("waiting_calls", 0), self._limits.get("waiting_bytes", 0))
         return hello
-
-    def require_queues(self) -> None:
-        """Refuses a gateway that would ignore the options of queues."""
-        if not self._has_queues:
-            raise GatewayError("gateway-version", "this command `unibus` has no queues: install version 0.3 or newer")
 
     async def close(self) -> None:
         """Hands over the publishes that wait here, and ends the process, which still answers what it can."""
@@ -128,7 +81,8 @@ class Gateway:
         self._process.kill()
 
     async def until_closed(self) -> None:
-        await self._ended.wait()
+        self.home.check()
+        await asyncio.wait([self.ended])
         if self._failure and self._failure.code != "closed":
             raise copy.copy(self._failure)
 
@@ -143,6 +97,7 @@ class Gateway:
         return exchange.result or {}
 
     async def until_open(self, exchange: Exchange) -> None:
+        self.home.check()
         exchange.awaited = True
         self._opening.discard(exchange.id)
         self._write_waiting()
@@ -156,51 +111,62 @@ class Gateway:
 
     async def end(self, exchange: Exchange) -> None:
         """Cancels, and waits until the gateway has done so."""
+        self.home.check()
         self.cancel(exchange)
         await exchange.at_most(_CANCEL_SECONDS)
 
     def begin(self, method: str, params: Json) -> Exchange:
         if self._failure:
             raise copy.copy(self._failure)
+        self.home.check()
         self._cancel_abandoned()
         id = next(self._ids)
-        line = _line({"id": id, "method": method, "params": {name: value for name, value in params.items() if value is not None}})
+        line = _wire.line({"id": id, "method": method, "params": {name: value for name, value in params.items() if value is not None}})
         if len(line) > (most := self._limits["line_bytes"]):
             raise UnibusError("line-too-long", f"the request has {len(line)} bytes, and the gateway takes {most}: send it in parts")
-        exchange = Exchange(id, method, line)
-        self._queue_of(exchange).append(exchange)
-        self._write_waiting()
+        exchange = Exchange(self.home, id, method, line)
+        if params.get("wait"):
+            exchange.waits_for = params["room"], str(params["service"])
+            if not self._opening and self._waiting_calls.admit(exchange):
+                self._write(exchange)
+            else:
+                self._waiting_calls.hold(exchange, params["timeout_ms"])
+        else:
+            queue = self._queue_of(exchange)
+            queue.append(exchange)
+            self._write_from(queue)
         return exchange
 
     def adopt(self, stream: str) -> Exchange:
         """Begins to collect the parts of an incoming call or job, until `release`."""
-        self._incoming[stream] = Exchange(stream)
+        self._incoming[stream] = Exchange(self.home, stream)
         return self._incoming[stream]
 
     def release(self, exchange: Exchange) -> None:
         self._incoming.pop(exchange.id, None)
+        self._write_from(self._calls)
 
     def acknowledge(self, exchange: Exchange, seq: int) -> None:
-        self._process.write(_line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
+        self._process.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
 
     def cancel(self, exchange: Exchange) -> None:
         if exchange.cancelled:
             return
         exchange.cancelled = True
         if exchange.id in self._open or exchange.id in self._incoming:
-            self._process.write(_line({"method": "cancel", "params": {"stream": exchange.id}}))
+            self._process.write(_wire.line({"method": "cancel", "params": {"stream": exchange.id}}))
         elif exchange.unwritten and not exchange.ended:
-            self._queue_of(exchange).remove(exchange)
+            (self._waiting_calls if exchange.waits_for else self._queue_of(exchange)).remove(exchange)
             exchange.fail(UnibusError("cancelled", "cancelled before it was sent"))
             self._write_waiting()
         exchange.wake()
 
     def abandon(self, exchange: Exchange) -> None:
         """Cancels soon, and before any later request. Safe in a finalizer, which may run on any thread and in the middle of a write."""
-        if not (exchange.ended or exchange.cancelled):
+        if not (exchange.ended or exchange.cancelled or self.home.forked):
             self._abandoned.append(exchange)
             with contextlib.suppress(RuntimeError):  # the loop is closed
-                self._loop.call_soon_threadsafe(self._cancel_abandoned)
+                self.home.loop.call_soon_threadsafe(self._cancel_abandoned)
 
     def _cancel_abandoned(self) -> None:
         while self._abandoned:
@@ -211,32 +177,47 @@ class Gateway:
 
     def _may_write(self, exchange: Exchange) -> bool:
         share = 1.0 if exchange.method in _PARTS else 0.5
-        if len(self._open) >= share * self._limits["requests"] or self._open_bytes + exchange.size > share * self._limits["request_bytes"]:
-            return not self._open
+        if (
+            self._open_requests >= share * self._limits["requests"]
+            or self._open_bytes + exchange.size > share * self._limits["request_bytes"]
+        ):
+            return not self._open_requests
         if exchange.method == "call" and self._open_streams + len(self._incoming) >= self._limits["streams"]:
             return False
         return not self._opening or exchange.method in _PARTS or exchange.method in _LISTENERS
 
     def _write_waiting(self) -> None:
         for queue in (self._parts, self._requests, self._calls):
-            while queue and self._may_write(queue[0]):
-                exchange = queue.popleft()
-                self._open[exchange.id] = exchange
-                self._open_bytes += exchange.size
-                self._open_streams += exchange.method in _STREAMS
-                if exchange.method in _LISTENERS and not exchange.awaited:
-                    self._opening.add(exchange.id)
-                self._process.write(exchange.unwritten)
-                exchange.unwritten = b""
-                exchange.wake()
+            self._write_from(queue)
+        if not self._opening:
+            for exchange in self._waiting_calls.admit_held():
+                self._write(exchange)
 
-    def _receive(self, line: bytearray) -> None:
+    def _write_from(self, queue: deque[Exchange]) -> None:
+        while queue and self._may_write(queue[0]):
+            exchange = queue.popleft()
+            self._open_requests += 1
+            self._open_bytes += exchange.size
+            self._open_streams += exchange.method in _STREAMS
+            if exchange.method in _LISTENERS and not exchange.awaited:
+                self._opening.add(exchange.id)
+            self._write(exchange)
+
+    def _write(self, exchange: Exchange) -> None:
+        self._open[exchange.id] = exchange
+        write = self._process.write_soon if exchange.method in _BATCHED else self._process.write
+        write(exchange.unwritten)
+        exchange.unwritten = b""
+        exchange.wake()
+
+    def _receive(self, lines: list[bytes]) -> None:
         try:
-            message = json.loads(line)
-            if "method" in message:
-                self._on_notification(message["method"], message.get("params") or {})
-            else:
-                self._on_response(message)
+            for line in lines:
+                message, _ = _decode(line.decode(errors="surrogatepass"))
+                if "method" in message:
+                    self._on_notification(message["method"], message.get("params") or {})
+                else:
+                    self._on_response(message)
         except (ValueError, KeyError, TypeError, AttributeError) as error:
             self._on_end(f"wrote a line that is not of its protocol ({type(error).__name__})")
             self._process.kill()
@@ -253,7 +234,7 @@ class Gateway:
             exchange.opened = True
             self._opening.discard(stream)
         elif method == "end":
-            exchange.result = {}
+            exchange.succeed({})
         elif method == "cancelled":
             exchange.fail(error_of(params["error"]))
         exchange.wake()
@@ -264,24 +245,24 @@ class Gateway:
         if exchange is None:
             _log.warning("the gateway answered no open request: %s", error)
             return
-        self._open_bytes -= exchange.size
-        self._open_streams -= exchange.method in _STREAMS
-        self._opening.discard(exchange.id)
+        if exchange.waits_for:
+            self._waiting_calls.release(exchange)
+        else:
+            self._open_requests -= 1
+            self._open_bytes -= exchange.size
+            self._open_streams -= exchange.method in _STREAMS
+            self._opening.discard(exchange.id)
         if error:
             exchange.fail(error)
         else:
-            exchange.result = message.get("result") or {}
-            exchange.wake()
+            exchange.succeed(message.get("result") or {})
 
     def _on_end(self, how: str) -> None:
         self._failure = self._failure or GatewayError("gateway-lost", f"the gateway {how}")
         exchanges = [*self._open.values(), *self._incoming.values(), *self._parts, *self._requests, *self._calls]
         for collection in (self._open, self._incoming, self._parts, self._requests, self._calls):
             collection.clear()
-        for exchange in exchanges:
+        for exchange in exchanges + self._waiting_calls.remove_all():
             exchange.fail(self._failure)
-        self._ended.set()
-
-
-def _line(message: Json) -> bytes:
-    return (_encode({"jsonrpc": "2.0", **message}) + "\n").encode()
+        if not self.ended.done():
+            self.ended.set_result(None)

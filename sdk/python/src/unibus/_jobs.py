@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Awaitable, Callable, Iterable, Iterator
+from collections.abc import Awaitable, Callable, Iterator
 
 from . import _wire
 from ._errors import UnibusError
-from ._values import JobContent, JobInfo, JobRequest, JobResult
+from ._values import JobContent, JobInfo, JobResult
 from ._wire import Json
 
 RoomRequest = Callable[[str, Json], Awaitable[Json]]
@@ -68,8 +68,7 @@ class BulkSubmitError(UnibusError):
         """The jobs that were stored, which are the first ones of the list."""
 
 
-async def submit_all(request: RoomRequest, requests: Iterable[JobRequest]) -> list[Job]:
-    encoded = [_wire.job_request(each) for each in requests]  # first, so that a TypeError leaves nothing stored
+async def submit_all(request: RoomRequest, encoded: list[Json]) -> list[Job]:
     accepted: list[Job] = []
     try:
         for batch in _batches(encoded):

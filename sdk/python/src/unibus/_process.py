@@ -19,6 +19,7 @@ _log = logging.getLogger("unibus.gateway")
 
 _EXIT_SECONDS = 15.0  # the gateway promises 10
 _LAST_WORDS_SECONDS = 0.2
+_BATCH_LINES = 32  # the gateway works on these while the program makes more
 _STDOUT, _STDERR = 1, 2
 
 _inputs: set[io.FileIO] = set()
@@ -37,14 +38,16 @@ os.register_at_fork(after_in_child=_disown_inputs)
 
 
 class GatewayProcess(asyncio.SubprocessProtocol):
-    """Calls `on_line` with each JSON line of the gateway, and `on_end` with a description of its end. All else that it prints is logged."""
+    """Calls `on_lines` with the JSON lines of each read, and `on_end` with a description of the end. All other output is logged."""
 
-    def __init__(self, on_line: Callable[[bytearray], None], on_end: Callable[[str], None]) -> None:
-        self._on_line = on_line
+    def __init__(self, on_lines: Callable[[list[bytes]], None], on_end: Callable[[str], None]) -> None:
+        self._on_lines = on_lines
         self._on_end = on_end
         self._loop = asyncio.get_running_loop()
         self._child: asyncio.SubprocessTransport | None = None
         self._input: asyncio.WriteTransport | None = None
+        self._batch: list[bytes] = []
+        self._batching = False
         self._partial = {_STDOUT: bytearray(), _STDERR: bytearray()}
         self._last_words: deque[str] = deque(maxlen=10)
         self._exited = asyncio.Event()
@@ -71,11 +74,31 @@ class GatewayProcess(asyncio.SubprocessProtocol):
             os.close(theirs)
 
     def write(self, line: bytes) -> None:
-        if self._input and not self._input.is_closing():
-            self._input.write(line)
+        self._batch.append(line)
+        self._flush()
+
+    def write_soon(self, line: bytes) -> None:
+        """Writes the first line of a turn of the loop at once, and the further ones together."""
+        self._batch.append(line)
+        if not self._batching:
+            self._batching = True
+            self._loop.call_soon(self._end_batch)
+            self._flush()
+        elif len(self._batch) >= _BATCH_LINES:
+            self._flush()
+
+    def _end_batch(self) -> None:
+        self._batching = False
+        self._flush()
+
+    def _flush(self) -> None:
+        lines, self._batch = self._batch, []
+        if lines and self._input and not self._input.is_closing():
+            self._input.write(b"".join(lines))
 
     async def stop(self) -> None:
         """Closes the input after what was written, and waits for the end. Kills a gateway that takes too long."""
+        self._flush()
         if self._input:
             self._input.close()
         if self._child:
@@ -92,15 +115,19 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         self._child = cast("asyncio.SubprocessTransport", transport)
 
     def pipe_data_received(self, fd: int, data: bytes) -> None:
-        *ends, rest = data.split(b"\n")
-        for end in ends:
-            line, self._partial[fd] = self._partial[fd], bytearray()
-            line += end
+        *lines, rest = data.split(b"\n")
+        partial = self._partial[fd]
+        if lines and partial:
+            lines[0] = b"".join((partial, lines[0]))
+            partial.clear()
+        partial += rest
+        messages = []
+        for line in lines:
             if fd == _STDOUT and line.startswith(b"{"):
-                self._on_line(line)
+                messages.append(line)
             else:
                 self._report(line)
-        self._partial[fd] += rest
+        self._on_lines(messages)
 
     def pipe_connection_lost(self, fd: int, exc: Exception | None) -> None:
         if fd == _STDOUT:
@@ -117,7 +144,7 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         if not self._exited.is_set():
             self._on_end("closed its output")
 
-    def _report(self, line: bytearray) -> None:
+    def _report(self, line: bytes | bytearray) -> None:
         if text := line[:2000].decode(errors="replace").rstrip():
             self._last_words.append(text)
             _log.warning("%s", text)

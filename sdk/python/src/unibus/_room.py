@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from datetime import datetime
-from typing import Literal
+from typing import Literal, TypeVar
 
 from . import _wire
 from ._attempts import JobHandler, incoming_job, run_handler
-from ._gateway import Exchange, Gateway
-from ._jobs import Job, submit_all
-from ._services import CallHandler, IncomingCall, Service, answer
+from ._connection import Connection, Link, require
+from ._exchange import Exchange
+from ._gateway import Gateway
+from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
+from ._jobs import BulkSubmitError, Job, submit_all
+from ._services import CallHandler, Handle, IncomingCall, Service, answer
 from ._streams import Call, ReplyStream, Stream
 from ._values import (
+    ABSENT,
     Instance,
     JobInfo,
     JobPhase,
@@ -31,23 +35,26 @@ from ._values import (
 )
 from ._wire import Json
 
+_T = TypeVar("_T")
+_ReplyT = TypeVar("_ReplyT", bound=ReplyStream)
+
 
 class Room:
     """A joined room, from `Bus.room` or `Bus.create_room`. Durations are seconds."""
 
-    def __init__(self, gateway: Gateway, services: set[Service], info: RoomInfo) -> None:
+    def __init__(self, link: Link, info: RoomInfo) -> None:
         self.info = info
         self.id = info.id
         self.subject = info.subject
-        self._gateway = gateway
-        self._services = services
+        self._link = link
+        self._hook = link.settings.hook
 
     def __repr__(self) -> str:
         return f"<Room {self.subject} {self.id}>"
 
-    async def publish(self, content: Payload, *, type: str | None = None) -> Receipt:
+    async def publish(self, content: Payload | None = None, *, json: object = ABSENT, type: str | None = None) -> Receipt:
         """Publishes a message and waits for its receipt. Concurrent publishes keep the order in which they began."""
-        result = await self._request("publish", _wire.payload(content) | ({"type": type} if type else {}))
+        result = await self._request("publish", _wire.payload(content, json) | ({"type": type} if type else {}))
         return Receipt(stored=result["stored"], position=result.get("position"))
 
     def subscribe(
@@ -64,8 +71,7 @@ class Room:
         With `saved`, reading goes on after the last message that was confirmed under this name, if there is one. A message is confirmed
         when the next is asked for, or when the stream's ``async with`` block is left without an exception.
         """
-        exchange = self._begin("subscribe", _start(start, after, ago, saved, max_age))
-        return Stream(self._gateway, exchange, _wire.message, confirming=saved is not None)
+        return self._begin("subscribe", _start(start, after, ago, saved, max_age), _wire.message, confirming=saved is not None)
 
     def history(
         self,
@@ -77,7 +83,7 @@ class Room:
         limit: int | None = None,
     ) -> Stream[Message]:
         """Reads the stored messages up to now, by default from the beginning. A `saved` position does not move."""
-        return Stream(self._gateway, self._begin("history", _start(None, after, ago, saved, max_age) | {"limit": limit}), _wire.message)
+        return self._begin("history", _start(None, after, ago, saved, max_age) | {"limit": limit}, _wire.message)
 
     async def page(self, *, before: str | None = None, limit: int = 50) -> Page:
         """Returns the last stored messages, or the last `before` a cursor."""
@@ -89,42 +95,57 @@ class Room:
         service: str,
         content: Payload | None = None,
         *,
+        json: object = ABSENT,
         timeout: float | None = 30.0,
         headers: Mapping[str, str] | None = None,
         workers: Iterable[str] | None = None,
         idempotent: bool = False,
+        wait: bool | None = None,
     ) -> Reply:
         """Calls a service and waits for the whole reply. Any member may offer any service: `workers` names those that may see the call.
 
         An `idempotent` call may run again when its worker seems lost. Cancelling the task cancels the call.
+        With `wait`, the call waits within its `timeout` for a worker with a free slot. The default is that of `connect`.
         """
-        return _wire.reply(await self._request("request", _target(service, content, timeout, headers, workers, idempotent)))
+        target = self._target(service, timeout, headers, workers, idempotent, wait) | _wire.payload(content, json)
+        if self._hook is None:
+            return _wire.reply(await self._link.request("request", target))
+        operation = self._operation("call", target)
+        with scope_of(self._hook, operation):
+            reply = _wire.reply(await self._link.request("request", self._with_headers(target, operation)))
+            operation.peer = reply.worker.endpoint
+            return reply
 
     def stream(
         self,
         service: str,
         content: Payload | None = None,
         *,
+        json: object = ABSENT,
         timeout: float | None = None,
         headers: Mapping[str, str] | None = None,
         workers: Iterable[str] | None = None,
         idempotent: bool = False,
+        wait: bool | None = None,
     ) -> ReplyStream:
         """Calls a service like `request`, and gives the parts of its reply as they come."""
-        return ReplyStream(self._gateway, self._begin("call", _target(service, content, timeout, headers, workers, idempotent)))
+        target = self._target(service, timeout, headers, workers, idempotent, wait) | _wire.payload(content, json)
+        return self._begin_call(ReplyStream, target)
 
     def call(
         self,
         service: str,
         content: Payload | None = None,
         *,
+        json: object = ABSENT,
         timeout: float | None = None,
         headers: Mapping[str, str] | None = None,
         workers: Iterable[str] | None = None,
+        wait: bool | None = None,
     ) -> Call:
         """Begins a call in which both sides send parts. It carries bodies of any size."""
-        target = _target(service, content, timeout, headers, workers, idempotent=False)
-        return Call(self._gateway, self._begin("call", target | {"two_way": True}))
+        target = self._target(service, timeout, headers, workers, idempotent=False, wait=wait) | _wire.payload(content, json)
+        return self._begin_call(Call, target | {"two_way": True})
 
     def serve(
         self,
@@ -135,12 +156,12 @@ class Room:
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
     ) -> Service:
-        """Offers a service to all members, or to the endpoints of `allow`. Calls beyond `concurrency` are refused as ``busy``."""
+        """Offers a service to all members, or to the endpoints of `allow`. Calls beyond `concurrency` wait, or fail as ``busy``."""
 
-        def handle(exchange: Exchange, item: Json) -> Awaitable[Payload | None]:
-            return answer(handler, IncomingCall(self._gateway, exchange, item))
+        def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Awaitable[Payload | None]:
+            return answer(handler, IncomingCall(gateway, exchange, item), self._handler_scope("serve", item, item["caller"]["endpoint"]))
 
-        return Service(self._gateway, "serve", self._offer(service, description, concurrency, allow), handle, self._services)
+        return self._offer("serve", _terms(service, description, concurrency, allow), handle)
 
     async def present(self) -> list[Instance]:
         """Lists who is in the room now, with their services."""
@@ -148,13 +169,14 @@ class Room:
 
     def presence(self) -> Stream[PresenceEvent]:
         """Reports who comes, changes and goes."""
-        return Stream(self._gateway, self._begin("presence", {}), _wire.presence)
+        return self._begin("presence", {}, _wire.presence)
 
     async def submit(
         self,
         service: str,
         content: Payload | None = None,
         *,
+        json: object = ABSENT,
         key: str | None = None,
         lease: float | None = None,
         attempts: int | None = None,
@@ -171,6 +193,7 @@ class Room:
         Args:
             service: The service whose workers take the job.
             content: At most 896 KiB.
+            json: A value to send as JSON, in place of `content`.
             key: Names the job. If this identity has submitted this key to the service before, that job is returned.
             lease: How long a worker may be silent before another takes the job; 60 s by default.
             attempts: How often the job is tried; 5 by default.
@@ -186,6 +209,7 @@ class Room:
         request = JobRequest(
             service,
             content,
+            json=json,
             key=key,
             delay=delay,
             at=at,
@@ -197,11 +221,29 @@ class Room:
             backoff=backoff,
             headers=headers,
         )
-        return Job(self._request, await self._request("jobs.submit", _wire.job_request(request)))
+        params = _wire.job_request(request)
+        operation = self._operation("submit", params)
+        with scope_of(self._hook, operation) if self._hook else NO_SCOPE:
+            job = Job(self._request, await self._request("jobs.submit", self._with_headers(params, operation)))
+            operation.job_id = job.id
+            return job
 
     async def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
         """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
-        return await submit_all(self._request, requests)
+        encoded = [_wire.job_request(each) for each in requests]  # first, so that a TypeError leaves nothing stored
+        if self._hook is None:
+            return await submit_all(self._request, encoded)
+        scopes: list[DetachedScope] = []
+        try:
+            for index, params in enumerate(encoded):
+                scopes.append(DetachedScope(self._hook, self._operation("submit", params)))
+                encoded[index] = self._with_headers(params, scopes[-1].operation)
+            jobs = await submit_all(self._request, encoded)
+        except BaseException as error:
+            _leave_all(scopes, error.accepted if isinstance(error, BulkSubmitError) else [], error)
+            raise
+        _leave_all(scopes, jobs, None)
+        return jobs
 
     async def job(self, id: str) -> Job:
         """Finds a job, or fails with ``job-not-found``. In a queue, the first six or more characters of its id are enough."""
@@ -225,6 +267,7 @@ class Room:
         service: str,
         content: Payload | None = None,
         *,
+        json: object = ABSENT,
         cron: str,
         zone: str = "UTC",
         lease: float | None = None,
@@ -242,6 +285,7 @@ class Room:
         request = JobRequest(
             service,
             content,
+            json=json,
             lease=lease,
             attempts=attempts,
             priority=priority,
@@ -278,13 +322,13 @@ class Room:
         A `rate_limit` of ``(10, 60)`` lets all workers of a queue together start 10 jobs in 60 s. Give each worker the same limit.
         """
 
-        def handle(exchange: Exchange, item: Json) -> Awaitable[Payload | None]:
-            return run_handler(handler, incoming_job(self._gateway, exchange, item))
+        def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Awaitable[Payload | None]:
+            return run_handler(handler, incoming_job(gateway, exchange, item), self._handler_scope("work", item, item["submitter"]))
 
         self._check_queue_options(rate_limit)
         starts, period = (None, None) if rate_limit is None else rate_limit
-        terms: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period), "confirms_end": True}
-        return Service(self._gateway, "work", self._offer(service, description, concurrency, allow) | terms, handle, self._services)
+        rate: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period)}
+        return self._offer("work", _terms(service, description, concurrency, allow) | rate, handle)
 
     async def members(self) -> list[Member]:
         """Lists the members; in an encrypted room, as its owners have signed them."""
@@ -315,37 +359,78 @@ class Room:
         """Deletes the room and its history. For owners."""
         await self._request("rooms.delete", {})
 
-    async def _request(self, method: str, params: Json) -> Json:
-        return await self._gateway.request(method, {"room": self.id, **params})
+    def _request(self, method: str, params: Json) -> Awaitable[Json]:
+        return self._link.request(method, {"room": self.id, **params})
 
-    def _begin(self, method: str, params: Json) -> Exchange:
-        return self._gateway.begin(method, {"room": self.id, **params})
+    def _begin(self, method: str, params: Json, parse: Callable[[Json], _T], *, confirming: bool = False) -> Stream[_T]:
+        def begin(connection: Connection) -> Stream[_T]:
+            return Stream(connection.gateway, connection.gateway.begin(method, {"room": self.id, **params}), parse, confirming=confirming)
 
-    def _offer(self, service: str, description: str | None, concurrency: int, allow: Iterable[str] | None) -> Json:
-        return {"room": self.id, "service": service, "description": description, "concurrency": concurrency, "allow": _wire.strings(allow)}
+        return self._link.on_loop(begin)
+
+    def _begin_call(self, kind: type[_ReplyT], target: Json) -> _ReplyT:
+        scope = DetachedScope(self._hook, self._operation("call", target)) if self._hook else None
+        params = self._with_headers(target, scope.operation) if scope else target
+        try:
+            return self._link.on_loop(lambda connection: kind(connection.gateway, connection.gateway.begin("call", params), scope))
+        except BaseException as error:
+            if scope:
+                scope.leave(error)
+            raise
+
+    def _offer(self, method: str, terms: Json, handle: Handle) -> Service:
+        offer = {"room": self.id, "confirms_end": True, **terms}
+        return self._link.on_loop(lambda connection: Service(connection.gateway, method, offer, handle, connection.services))
+
+    def _target(
+        self,
+        service: str,
+        timeout: float | None,
+        headers: Mapping[str, str] | None,
+        workers: Iterable[str] | None,
+        idempotent: bool,
+        wait: bool | None,
+    ) -> Json:
+        target: Json = {"room": self.id, "service": service, "timeout_ms": _wire.timeout(timeout) or 0}
+        if headers:
+            target["headers"] = dict(headers)
+        if workers is not None:
+            target["workers"] = _wire.strings(workers)
+        if idempotent:
+            target["idempotent"] = idempotent
+        if self._link.settings.wait if wait is None else wait:
+            require(self._link, "waits", "waiting calls")
+            target["wait"] = True
+        return target
+
+    def _operation(self, kind: Literal["call", "serve", "submit", "work"], wire: Json) -> Operation:
+        return Operation(kind=kind, room=self.subject, room_id=self.id, service=wire["service"], headers=dict(wire.get("headers", ())))
+
+    def _with_headers(self, params: Json, operation: Operation) -> Json:
+        return params | {"headers": operation.headers or None} if operation.kind == "call" or self.info.queue else params
+
+    def _handler_scope(self, kind: Literal["serve", "work"], item: Json, peer: str) -> Scope:
+        if self._hook is None:
+            return NO_SCOPE
+        operation = self._operation(kind, item)
+        operation.peer, operation.job_id, operation.attempt = peer, item.get("id"), item.get("attempt")
+        return scope_of(self._hook, operation)
 
     def _check_queue_options(self, *options: object) -> None:
         if any(option is not None for option in options):
-            self._gateway.require_queues()
+            require(self._link, "queues", "queues")
 
 
 def _start(start: str | None, after: str | int | None, ago: float | None, saved: str | None, max_age: float | None) -> Json:
     return {"from": start, "after": after, "ago_ms": _wire.millis(ago), "saved": saved, "max_age_ms": _wire.millis(max_age)}
 
 
-def _target(
-    service: str,
-    content: Payload | None,
-    timeout: float | None,
-    headers: Mapping[str, str] | None,
-    workers: Iterable[str] | None,
-    idempotent: bool,
-) -> Json:
-    return {
-        "service": service,
-        "timeout_ms": _wire.timeout(timeout) or 0,
-        "headers": dict(headers) if headers else None,
-        "workers": _wire.strings(workers),
-        "idempotent": idempotent,
-        **_wire.payload(content),
-    }
+def _terms(service: str, description: str | None, concurrency: int, allow: Iterable[str] | None) -> Json:
+    return {"service": service, "description": description, "concurrency": concurrency, "allow": _wire.strings(allow)}
+
+
+def _leave_all(scopes: list[DetachedScope], accepted: list[Job], error: BaseException | None) -> None:
+    for scope, job in zip(scopes, accepted, strict=False):
+        scope.operation.job_id = job.id
+    for scope in reversed(scopes):
+        scope.leave(None if scope.operation.job_id else error)

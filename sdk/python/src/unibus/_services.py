@@ -12,15 +12,20 @@ from typing import Any
 
 from . import _wire
 from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
-from ._gateway import Exchange, Gateway
+from ._exchange import Exchange
+from ._gateway import Gateway
+from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._streams import Reader
-from ._values import Content, Instance, Payload
+from ._values import ABSENT, Content, Instance, Payload
 from ._wire import Json
 
 _log = logging.getLogger("unibus")
 
 GRACE_SECONDS = 5.0
 _WHOLE_BYTES = 16 << 20
+
+serving_gateway: contextvars.ContextVar[Gateway] = contextvars.ContextVar("serving_gateway")
+"""The gateway that has brought the call or job of the current task."""
 
 
 class IncomingCall:
@@ -59,21 +64,34 @@ class IncomingCall:
         """Returns `read` as text."""
         return Content(await self.read()).text
 
-    async def send(self, content: Payload) -> None:
+    async def json(self) -> Any:
+        """Returns `read` as a JSON value. Raises `ValueError` if it is not JSON."""
+        return Content(await self.read()).json()
+
+    async def send(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Sends a part of the reply, and waits until the caller has room for more."""
-        await self._gateway.request("send", {"stream": self._exchange.id, **_wire.payload(content)})
+        await self._gateway.request("send", {"stream": self._exchange.id, **_wire.payload(content, json)})
 
 
 CallHandler = Callable[[IncomingCall], Awaitable[Payload | None] | AsyncIterable[Payload]]
 """An async function that returns the reply, or an async generator that yields its parts."""
 
+Handle = Callable[[Gateway, Exchange, Json], Awaitable[Payload | None]]
 
-async def answer(handler: CallHandler, call: IncomingCall) -> Payload | None:
+
+async def answer(handler: CallHandler, call: IncomingCall, scope: Scope = NO_SCOPE) -> Payload | None:
+    if isinstance(handler, ScopedHandler):
+        return await handler(call, scope)
+    with scope:
+        return _wire.sendable(await _reply(handler, call))
+
+
+async def _reply(handler: CallHandler, call: IncomingCall) -> Payload | None:
     reply = handler(call)
     if isinstance(reply, Awaitable):
         return await reply
     if not isinstance(reply, AsyncIterable):
-        raise TypeError(f"the handler of {call.service!r} must be declared with `async def`")
+        raise TypeError(f"the handler of {call.service!r} must be declared with `async def`, or be wrapped in unibus.in_thread()")
     try:
         async for part in reply:
             await call.send(part)
@@ -91,17 +109,16 @@ def _handler_error(error: CallError) -> Json:
 class Service:
     """An offer that lasts until it or its bus is closed. ``await`` and ``async with`` wait until it is in effect.
 
-    Each call or job has a task, which is cancelled when nobody wants its outcome any more.
+    Each call or job has a task, which is cancelled when nobody wants its outcome any more. Its slot is free when the task has ended.
     """
 
-    def __init__(
-        self, gateway: Gateway, method: str, offer: Json, handle: Callable[[Exchange, Json], Awaitable[Payload | None]], owner: set[Service]
-    ) -> None:
+    def __init__(self, gateway: Gateway, method: str, offer: Json, handle: Handle, owner: set[Service]) -> None:
         self.name: str = offer["service"]
         self._gateway = gateway
         self._handle = handle
         self._owner = owner
         self._context = contextvars.copy_context()
+        self._context.run(serving_gateway.set, gateway)
         self._tasks: set[asyncio.Task[None]] = set()
         self._exchange = gateway.begin(method, offer)
         self._exchange.on_item = self._on_item
@@ -132,6 +149,7 @@ class Service:
         self._gateway.cancel(self._exchange)
 
     async def _close(self, grace: float, closer: asyncio.Task[Any] | None) -> None:
+        self._gateway.home.check()
         spared = {closer}  # a handler may close its own service
         try:
             await self._gateway.end(self._exchange)
@@ -169,7 +187,7 @@ class Service:
     async def _serve(self, incoming: Exchange, item: Json) -> None:
         try:
             try:
-                outcome = _wire.payload(await self._handle(incoming, item))
+                outcome = _wire.payload(await self._handle(self._gateway, incoming, item))
             except CallError as error:
                 if error._received:  # the code of a call that the handler made, such as `busy`, would mislead its own caller
                     raise

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import functools
 from collections.abc import AsyncIterator, Callable, Generator
 from types import TracebackType
 from typing import Any, Generic, TypeVar
 
 from . import _wire
 from ._errors import UnibusError
-from ._gateway import Exchange, Gateway
-from ._values import Content, Instance, Payload
+from ._exchange import Exchange
+from ._gateway import Gateway
+from ._hooks import DetachedScope
+from ._values import ABSENT, Content, Instance, Payload
 from ._wire import Json
 
 _T = TypeVar("_T")
@@ -29,20 +32,23 @@ class Reader:
         self._acknowledged = 0
         self._waiting = False
 
-    async def take(self) -> Json:
+    async def take(self, timeout: float | None = None) -> Json:
+        self._gateway.home.check()
         exchange = self._exchange
         if self._waiting:
-            raise RuntimeError("another task is already reading this stream")
+            raise RuntimeError("another task or thread is already reading this stream")
         if self._confirming:
             self.acknowledge()
         self._waiting = True
         try:
-            await exchange.until(lambda: exchange.items or exchange.cancelled)
+            await (exchange.until(self._is_ready) if timeout is None else exchange.at_most(timeout, self._is_ready))
         finally:
             self._waiting = False
         if exchange.cancelled:
             raise StopAsyncIteration
         if not exchange.items:
+            if not exchange.ended:
+                raise TimeoutError(f"nothing has come within {timeout} s")
             exchange.check()
             raise StopAsyncIteration
         item = exchange.items.popleft()
@@ -50,6 +56,9 @@ class Reader:
         if not self._confirming and (not exchange.items or self._taken - self._acknowledged >= _ACK_EVERY):
             self.acknowledge()
         return item
+
+    def _is_ready(self) -> bool:
+        return bool(self._exchange.items) or self._exchange.cancelled
 
     def acknowledge(self) -> None:
         if self._taken > self._acknowledged and not (self._exchange.cancelled or self._exchange.ended):
@@ -123,11 +132,19 @@ class _OwningIterator(Generic[_T]):
         self._abandon()
 
 
+def _leave_with_reply(scope: DetachedScope, result: Json) -> None:
+    scope.operation.peer = result.get("worker", {}).get("endpoint")
+    scope.leave()
+
+
 class ReplyStream(Stream[Content]):
     """The parts of a reply as they come. Ending the stream early cancels the call."""
 
-    def __init__(self, gateway: Gateway, exchange: Exchange) -> None:
+    def __init__(self, gateway: Gateway, exchange: Exchange, scope: DetachedScope | None = None) -> None:
         super().__init__(gateway, exchange, _wire.content)
+        if scope:
+            exchange.on_result = functools.partial(_leave_with_reply, scope)
+            exchange.on_error = scope.leave
 
     @property
     def worker(self) -> Instance | None:
@@ -139,13 +156,13 @@ class ReplyStream(Stream[Content]):
 class Call(ReplyStream):
     """A call in which both sides send parts. Read meanwhile if the worker answers meanwhile, or both sides come to wait."""
 
-    async def send(self, content: Payload) -> None:
+    async def send(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Sends a part, and waits until the worker has room for more."""
-        await self._say("send", content)
+        await self._say("send", _wire.either(content, json))
 
-    async def finish(self, content: Payload | None = None) -> None:
+    async def finish(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Tells the worker that nothing follows `content`. The reply can still be read."""
-        await self._say("finish", content)
+        await self._say("finish", _wire.either(content, json))
 
     async def _say(self, method: str, content: Payload | None) -> None:
         exchange = self._exchange

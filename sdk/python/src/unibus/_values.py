@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import enum
+import json
 from collections.abc import Mapping
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
@@ -24,6 +26,27 @@ class Content:
     def text(self) -> str:
         """The data as UTF-8, with U+FFFD for bytes that are not."""
         return self.data.decode(errors="replace")
+
+    def json(self) -> Any:
+        """Parses the data as JSON, whatever its type. Raises `ValueError` if it is not JSON."""
+        return json.loads(self.data)
+
+
+def json_content(value: object) -> Content:
+    """Encodes a value as ``application/json``, for a handler to return or yield. Methods that send take ``json=value``."""
+    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), allow_nan=False)
+    return Content(text.encode(errors="backslashreplace"), "application/json")
+
+
+class _Absent(enum.Enum):
+    ABSENT = enum.auto()
+
+    def __repr__(self) -> str:
+        return self.name
+
+
+ABSENT = _Absent.ABSENT
+"""The default of ``json=``, where `None` is a value."""
 
 
 Payload = str | bytes | bytearray | memoryview | Content
@@ -171,6 +194,7 @@ class JobRequest:
     service: str
     content: Payload | None = None
     _: KW_ONLY
+    json: object = field(default=ABSENT, hash=False)
     key: str | None = None
     lease: float | None = None
     attempts: int | None = None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import json
 import math
 import re
 from collections.abc import Iterable
@@ -16,18 +17,40 @@ Json = dict[str, Any]
 
 # Before Python 3.11, fromisoformat takes neither "Z" nor nanoseconds.
 _TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)")
+_encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
+
+_MOST_INSTANCES = 256
+_instances: dict[str, tuple[Json, values.Instance]] = {}
 
 
-def payload(content: values.Payload | None) -> Json:
+def line(message: Json) -> bytes:
+    return (_encode({"jsonrpc": "2.0", **message}) + "\n").encode()
+
+
+def sendable(content: object) -> values.Payload | None:
+    if content is None or isinstance(content, values.Payload):
+        return content
+    raise TypeError(f"cannot send a {type(content).__name__}: give str, bytes or unibus.Content, or unibus.json_content(value) for JSON")
+
+
+def either(content: values.Payload | None, json: object) -> values.Payload | None:
+    """Returns what a method was given to send."""
+    if json is values.ABSENT:
+        return content
+    if content is not None:
+        raise TypeError("give either content or json=, not both")
+    return values.json_content(json)
+
+
+def payload(content: values.Payload | None, json: object = values.ABSENT) -> Json:
+    content = sendable(either(content, json))
     if content is None:
         return {}
     if isinstance(content, str):
         return {"text": content}
     if isinstance(content, values.Content):
         return {"type": content.type, **payload(content.data)}
-    if isinstance(content, bytes | bytearray | memoryview):
-        return {"data": base64.b64encode(content).decode()}
-    raise TypeError(f"cannot send a {type(content).__name__}: give str, bytes or unibus.Content")
+    return {"data": base64.b64encode(content).decode()}
 
 
 def millis(seconds: float | None) -> int | None:
@@ -144,6 +167,16 @@ def _service(wire: Json) -> values.ServiceInfo:
 
 
 def instance(wire: Json) -> values.Instance:
+    """Reuses the value while an instance stays the same, since each call and reply describes one."""
+    known = _instances.get(wire["id"])
+    if known is None or known[0] != wire:
+        if len(_instances) >= _MOST_INSTANCES:
+            _instances.clear()
+        known = _instances[wire["id"]] = wire, _instance(wire)
+    return known[1]
+
+
+def _instance(wire: Json) -> values.Instance:
     services = tuple(map(_service, wire["services"]))
     return values.Instance(id=wire["id"], endpoint=wire["endpoint"], name=wire.get("name"), mine=wire["mine"], services=services)
 
@@ -208,7 +241,7 @@ def job_request(request: values.JobRequest) -> Json:
         "backoff_ms": millis(request.backoff),
         "headers": dict(request.headers) if request.headers else None,
     }
-    return {name: value for name, value in options.items() if value is not None} | payload(request.content)
+    return {name: value for name, value in options.items() if value is not None} | payload(request.content, request.json)
 
 
 def job_content(wire: Json) -> values.JobContent:

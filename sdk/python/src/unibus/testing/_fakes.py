@@ -12,7 +12,7 @@ from .. import _wire
 from .._attempts import IncomingJob, JobHandler, attach, decode_step, encode_step, run_handler
 from .._errors import CallError, UnibusError
 from .._services import CallHandler, IncomingCall, answer
-from .._values import Content, Instance, Payload
+from .._values import ABSENT, Content, Instance, Payload
 
 _ENDPOINT = "UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY"
 _MOST_BYTES = 896 << 10
@@ -37,9 +37,9 @@ class FakeCall(IncomingCall):
             raise StopAsyncIteration
         return self._unread.popleft()
 
-    async def send(self, content: Payload) -> None:
+    async def send(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Adds a part to `sent`."""
-        self.sent.append(_content(content))
+        self.sent.append(_content(_wire.either(content, json)))
 
     async def run(self, handler: CallHandler) -> Content:
         """Runs a handler, and returns its whole reply with the type of the first part. Raises what the handler raises."""
@@ -164,5 +164,5 @@ def _limited(content: Content) -> Content:
     return content
 
 
-def _content(payload: Payload) -> Content:
+def _content(payload: Payload | None) -> Content:
     return _wire.content({"type": "text/plain" if isinstance(payload, str) else "application/octet-stream", **_wire.payload(payload)})

@@ -1,0 +1,100 @@
+"""A running gateway with its services, and the link through which a bus and its rooms reach it."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+from dataclasses import dataclass
+from typing import Any, Protocol, TypeVar
+
+from ._errors import GatewayError
+from ._gateway import Gateway
+from ._hooks import Hook
+from ._services import Service
+from ._wire import Json
+
+_T = TypeVar("_T")
+
+
+@dataclass(frozen=True, slots=True)
+class Settings:
+    command: Sequence[str]
+    timeout: float | None
+    wait: bool
+    hook: Hook | None
+
+
+class Link(Protocol):
+    """All that `Bus`, `Room` and `Job` may await. `unibus.sync` gives them a link that blocks, and runs them without an event loop."""
+
+    settings: Settings
+    hello: Json
+
+    def request(self, method: str, params: Json) -> Awaitable[Json]: ...
+
+    def on_loop(self, work: Callable[[Connection], _T]) -> _T:
+        """Calls a function on the connection's event loop."""
+
+    async def until_closed(self) -> None: ...
+
+    async def close(self, grace: float) -> None: ...
+
+
+def require(link: Link, feature: str, description: str) -> None:
+    """Refuses a gateway that would ignore the options of a feature."""
+    if not link.hello.get(feature):
+        raise GatewayError("gateway-version", f"this command `unibus` has no {description}: install version 0.3 or newer")
+
+
+class Connection:
+    """The link of the asynchronous API."""
+
+    def __init__(self, settings: Settings, gateway: Gateway, hello: Json) -> None:
+        self.settings = settings
+        self.hello = hello
+        self.gateway = gateway
+        self.services: set[Service] = set()
+        self._draining: asyncio.Task[None] | None = None
+
+    @staticmethod
+    async def start(settings: Settings) -> Connection:
+        gateway = Gateway()
+        try:
+            return Connection(settings, gateway, await asyncio.wait_for(gateway.start(settings.command), settings.timeout))
+        except BaseException as error:
+            gateway.kill()  # it has nothing to deliver
+            await gateway.close()
+            if isinstance(error, asyncio.TimeoutError):
+                advice = "try `unibus status`, or give connect() a longer timeout"
+                raise GatewayError("gateway-timeout", f"the gateway did not connect within {settings.timeout} s: {advice}") from None
+            raise
+
+    def request(self, method: str, params: Json) -> Awaitable[Json]:
+        return self.gateway.request(method, params)
+
+    def on_loop(self, work: Callable[[Connection], _T]) -> _T:
+        self.gateway.home.check()
+        return work(self)
+
+    async def until_closed(self) -> None:
+        await self.gateway.until_closed()
+
+    async def close(self, grace: float, closer: asyncio.Task[Any] | None = None) -> None:
+        if self.gateway.home.forked:
+            return  # the gateway is the parent's
+        self.gateway.home.check()
+        try:
+            for service in list(self.services):
+                service._withdraw()  # before any wait, since the loop may be cancelling the handlers too
+            closer = closer or asyncio.current_task()
+            await asyncio.gather(*(service._close(grace, closer) for service in list(self.services)))
+        finally:
+            await self.gateway.close()
+
+    def close_soon(self, grace: float) -> None:
+        """Begins to close, once. Safe in a signal handler and on any thread."""
+
+        def begin() -> None:
+            self._draining = self._draining or asyncio.create_task(self.close(grace))
+
+        self.gateway.home.loop.call_soon_threadsafe(begin)
