@@ -294,7 +294,9 @@ public final class QueueReader implements LaneFollower {
                 load(true);
             }
             isAuditDue.set(false);
-        } else if (anchor == null && origin > 0 && isInDoubt()) {
+        } else if (origin >= 0 && !isInDoubt() && host.pages().range().last() == live.position()) {
+            return; // which spares the download of the anchor
+        } else if (anchor == null && origin > 0) {
             origin = -1; // no frame can show that the log is still that of its checkpoint
         }
         if (origin < 0 || !readPages()) {
@@ -306,11 +308,14 @@ public final class QueueReader implements LaneFollower {
         }
     }
 
-    /** Reads up to the present end, and returns false if the log does not continue the ledger. */
+    /**
+     * Reads up to the present end, and returns false if the log does not continue the ledger. Each page begins with the anchor,
+     * since a process that was frozen during a restore may read before it notices the loss of its link.
+     */
     private boolean readPages() {
         for (long end = Long.MAX_VALUE; live.position() < end && !live.isClosed(); ) {
             long position = live.position();
-            boolean checksAnchor = anchor != null && isInDoubt();
+            boolean checksAnchor = anchor != null;
             HistoryPage page = host.pages().after(checksAnchor ? position - 1 : position);
             if (page.last() < position) {
                 allowForLateNode();
