@@ -133,6 +133,35 @@ final class QueuePromisesTest {
     }
 
     @Test
+    void readerThatHasNotNoticedARestoreDoesNotMixTwoLogs() {
+        scene.submit(JOB);
+        scene.storage.copy();
+        scene.submit(JOB.text("newer than the backup"));
+        alice.network.deliveryLoss = 1;
+        scene.storage.restore();
+        world.cut(bob);
+        scene.jobs(bob).submit(JOB);
+        scene.jobs(bob).submit(JOB);
+
+        assertThat(scene.jobs(alice).list())
+                .hasSize(3)
+                .isEqualTo(scene.jobs(bob).list());
+    }
+
+    @Test
+    void replacementOfAWorkerTakesOverItsSchedule() {
+        scene.jobs(bob).schedule("report", "@daily", ZoneId.of("UTC"), JOB);
+        assertThatThrownBy(() -> scene.jobs(carol).unschedule("report")).hasMessageContaining("job-not-yours");
+        world.remove(scene.room, bob);
+        time.pass(MOMENT);
+
+        assertThat(scene.jobs(carol)
+                        .schedule("report", "@daily", ZoneId.of("UTC"), JOB)
+                        .submitter())
+                .isEqualTo(carol.endpoint());
+    }
+
+    @Test
     void stopLetsAShortJobFinish() {
         JobHandle job = scene.submit(JOB);
         scene.work(bob, MOMENT.plusSeconds(1));

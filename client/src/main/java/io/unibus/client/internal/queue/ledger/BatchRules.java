@@ -4,27 +4,29 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Applies the records of one batch that counts. */
 final class BatchRules {
     private final LedgerState state;
     private final QueueBatch batch;
     private final Endpoint sender;
-    private final boolean isOwner;
+    private final Function<Endpoint, Optional<MemberRole>> roles;
     private final int charge;
     private final LedgerWriter writer;
     private final AttemptRules attempts;
 
     private boolean isFull;
 
-    BatchRules(LedgerState state, QueueBatch batch, boolean isOwner, int charge) {
+    BatchRules(LedgerState state, QueueBatch batch, Function<Endpoint, Optional<MemberRole>> roles, int charge) {
         this.state = state;
         this.batch = batch;
         this.sender = batch.writer().sender();
-        this.isOwner = isOwner;
+        this.roles = roles;
         this.charge = charge;
         this.writer = state.writer(batch.writer());
         this.attempts = new AttemptRules(state, batch, charge);
@@ -106,7 +108,13 @@ final class BatchRules {
     }
 
     private boolean controls(JobSource source) {
-        return isOwner || source.submitter().equals(sender);
+        return source.submitter().equals(sender) || roles.apply(sender).equals(Optional.of(MemberRole.OWNER));
+    }
+
+    /** Lets any member take over from a former one, as a worker does that stores its predecessor's schedules at its start. */
+    private boolean controls(LedgerSchedule schedule) {
+        return controls(schedule.source())
+                || roles.apply(schedule.source().submitter()).isEmpty();
     }
 
     private RecordVerdict control(QueueRecord.Control record, LedgerJob job) {
@@ -135,7 +143,7 @@ final class BatchRules {
 
     private RecordVerdict schedule(QueueRecord.Schedule record, QueueId id) {
         Optional<LedgerSchedule> old = Optional.ofNullable(state.schedules.get(record.name()));
-        if (old.isPresent() && !controls(old.get().source())) {
+        if (old.isPresent() && !controls(old.get())) {
             return RecordVerdict.DENIED;
         }
         // A program that stores its schedule at each start must neither lose a tick nor repeat one.
@@ -160,7 +168,7 @@ final class BatchRules {
         if (schedule == null) {
             return RecordVerdict.IGNORED;
         }
-        if (!controls(schedule.source())) {
+        if (!controls(schedule)) {
             return RecordVerdict.DENIED;
         }
         state.drop(schedule);

@@ -101,7 +101,7 @@ public final class QueueLedger {
         QueueBatch counted = batch.orElseThrow();
         effort += (long) counted.records().size() * RECORD_EFFORT;
         state.link = Math.max(state.link, counted.link());
-        BatchRules rules = new BatchRules(state, counted, roleOf(counted).orElseThrow() == MemberRole.OWNER, charge);
+        BatchRules rules = new BatchRules(state, counted, member -> members.roleOf(member, state.link), charge);
         List<RecordVerdict> verdicts = rules.apply();
         return new FrameEffect(
                 admission,
