@@ -9,6 +9,7 @@ import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.room.JoinedRoom;
+import io.unibus.client.internal.room.OperationPolicy;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.Endpoint;
@@ -36,12 +37,12 @@ import java.util.function.Predicate;
 public final class BusRoom {
     private final JoinedRoom room;
     private final Rooms rooms;
-    private final boolean callsWait;
+    private final OperationPolicy operations;
 
-    BusRoom(JoinedRoom room, Rooms rooms, boolean callsWait) {
+    BusRoom(JoinedRoom room, Rooms rooms, OperationPolicy operations) {
         this.room = room;
         this.rooms = rooms;
-        this.callsWait = callsWait;
+        this.operations = operations;
     }
 
     public RoomId id() {
@@ -135,7 +136,7 @@ public final class BusRoom {
      * @throws IllegalStateException when this client offers that name in this room already, or 32 others
      */
     public ServiceHandle serve(ServiceOffer offer, CallHandler handler) {
-        return room.calls().serve(offer, handler);
+        return operations.serve(room, offer, handler);
     }
 
     /** Calls a service with text, like {@link #request(CallRequest)}. */
@@ -149,7 +150,7 @@ public final class BusRoom {
      * @throws CallException when the call fails; {@link CallException#ran} says whether the handler ran
      */
     public CallReply request(CallRequest request) {
-        return room.calls().request(withDefaults(request));
+        return operations.request(room, request);
     }
 
     /** Calls a service with text, like {@link #requestAsync(CallRequest)}. */
@@ -173,7 +174,7 @@ public final class BusRoom {
      *     block, throw nor use the client
      */
     public CompletableFuture<CallReply> requestAsync(CallRequest request, IntPredicate mayHold) {
-        return room.calls().requestAsync(withDefaults(request), mayHold);
+        return operations.requestAsync(room, request, mayHold);
     }
 
     /** Calls a service with text, like {@link #stream(CallRequest)}. */
@@ -186,7 +187,7 @@ public final class BusRoom {
      * when the call fails. There is no default time-out.
      */
     public OutgoingCall stream(CallRequest request) {
-        return room.calls().open(withDefaults(request), true);
+        return operations.open(room, request, true);
     }
 
     /** Opens a two-way call without a body, like {@link #call(CallRequest)}. */
@@ -196,11 +197,7 @@ public final class BusRoom {
 
     /** Opens a two-way call: like {@link #stream(CallRequest)}, but this side can send until {@link OutgoingCall#finish}. */
     public OutgoingCall call(CallRequest request) {
-        return room.calls().open(withDefaults(request), false);
-    }
-
-    private CallRequest withDefaults(CallRequest request) {
-        return callsWait && request.waitsForWorker().isEmpty() ? request.waitForWorker(true) : request;
+        return operations.open(room, request, false);
     }
 
     /**
@@ -224,7 +221,7 @@ public final class BusRoom {
      * @throws ProblemException {@code room-not-encrypted} or {@code room-without-history}
      */
     public JobQueue jobs() {
-        return room.jobs();
+        return operations.jobs(room);
     }
 
     /**

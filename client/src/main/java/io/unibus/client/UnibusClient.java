@@ -2,6 +2,7 @@ package io.unibus.client;
 
 import io.unibus.client.internal.room.ClientEngine;
 import io.unibus.client.internal.room.JoinedRoom;
+import io.unibus.client.internal.room.OperationPolicy;
 import io.unibus.client.internal.room.RoomDirectory;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ElasticPool;
@@ -14,6 +15,7 @@ import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.MemberName;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -35,14 +37,21 @@ import java.util.function.Consumer;
 public final class UnibusClient implements AutoCloseable {
     private final ControlPlaneClient control;
     private final Rooms rooms;
-    private final boolean callsWait;
+    private final OperationPolicy operations;
+    private final Duration drainLimit;
     private final ClientEngine engine;
     private final RoomDirectory directory;
 
-    UnibusClient(ControlPlaneClient control, Rooms rooms, ClientEngine engine, boolean callsWait) {
+    UnibusClient(
+            ControlPlaneClient control,
+            Rooms rooms,
+            ClientEngine engine,
+            OperationPolicy operations,
+            Duration drainLimit) {
         this.control = control;
         this.rooms = rooms;
-        this.callsWait = callsWait;
+        this.operations = operations;
+        this.drainLimit = drainLimit;
         this.engine = engine;
         this.directory = engine.directory();
     }
@@ -123,7 +132,7 @@ public final class UnibusClient implements AutoCloseable {
     public BusRoom room(RoomId room) {
         JoinedRoom joined = directory.join(room);
         joined.awaitGrant();
-        return new BusRoom(joined, rooms, callsWait);
+        return new BusRoom(joined, rooms, operations);
     }
 
     /** Returns a room by its subject, or its id in text, as {@link Rooms#find} finds it; see {@link #room(RoomId)}. */
@@ -152,7 +161,7 @@ public final class UnibusClient implements AutoCloseable {
      * Calls it again, with a new {@link BusRoom}, when a room that was broken is joined again.
      */
     public void onRoom(Consumer<BusRoom> handler) {
-        directory.onRoom(room -> handler.accept(new BusRoom(room, rooms, callsWait)));
+        directory.onRoom(room -> handler.accept(new BusRoom(room, rooms, operations)));
     }
 
     /** Returns the operations on invitation strings. While this client is connected, it admits those who use its strings. */
@@ -209,12 +218,13 @@ public final class UnibusClient implements AutoCloseable {
     }
 
     /**
-     * Ends the client. Waits for at most 5 s until running handlers have returned and waiting messages, theirs included,
+     * Ends the client. Waits for at most 5 s, or the time given to {@link UnibusClientBuilder#drainOnClose},
+     * until running handlers have returned and waiting messages, theirs included,
      * were sent, and for at most 2 s more until its threads have ended. Receipts of unsent messages fail. Idempotent.
      */
     @Override
     public void close() {
-        engine.close();
+        engine.close(drainLimit);
     }
 
     @Override

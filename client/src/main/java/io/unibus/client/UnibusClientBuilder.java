@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.call.OperationHook;
 import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.bus.BusLogin;
 import io.unibus.client.internal.bus.BusTransport;
@@ -7,6 +8,7 @@ import io.unibus.client.internal.bus.NatsLink;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.client.internal.room.ClientEngine;
+import io.unibus.client.internal.room.OperationPolicy;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.GuardedListener;
@@ -36,6 +38,7 @@ public final class UnibusClientBuilder {
     private static final long DEFAULT_OUTBOX_BYTES = 8L << 20;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LONGEST_DRAIN = Duration.ofDays(365);
     /** The time to wait for another process with the same identity to end. */
     private static final Duration STATE_PATIENCE = Duration.ofSeconds(5);
 
@@ -46,6 +49,8 @@ public final class UnibusClientBuilder {
     private @Nullable Path stateDirectory;
     private boolean stateless;
     private boolean callsWait;
+    private Optional<OperationHook> hook = Optional.empty();
+    private Duration drainLimit = ClientEngine.DRAIN_LIMIT;
     private boolean opensAll = true;
     private boolean rekeys = true;
     private Optional<SSLContext> tls = Optional.empty();
@@ -199,6 +204,26 @@ public final class UnibusClientBuilder {
         return this;
     }
 
+    /** Sets the hook around each outgoing and incoming call and job, for logs, metrics and traces. */
+    public UnibusClientBuilder hook(OperationHook around) {
+        hook = Optional.of(around);
+        return this;
+    }
+
+    /**
+     * Sets how long closing waits for running handlers and unsent messages, 5 s by default. The client takes no new calls or jobs
+     * meanwhile. During {@link UnibusClient#run}, SIGTERM closes the client too.
+     *
+     * @throws IllegalArgumentException when the limit is negative or longer than 365 days
+     */
+    public UnibusClientBuilder drainOnClose(Duration limit) {
+        if (limit.isNegative() || limit.compareTo(LONGEST_DRAIN) > 0) {
+            throw new IllegalArgumentException("the time to drain must be from 0 to 365 days, not " + limit);
+        }
+        drainLimit = limit;
+        return this;
+    }
+
     /**
      * Connects; see {@link UnibusClient#connect}.
      *
@@ -271,6 +296,6 @@ public final class UnibusClientBuilder {
                 opensAll,
                 state.release()));
         engine.start();
-        return new UnibusClient(control, rooms, engine, callsWait);
+        return new UnibusClient(control, rooms, engine, new OperationPolicy(callsWait, hook), drainLimit);
     }
 }

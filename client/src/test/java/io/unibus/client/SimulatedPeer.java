@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /**
@@ -66,6 +67,9 @@ final class SimulatedPeer {
 
     /** The positions that its saved reader had passed when it was killed, without having stored their anchor yet. */
     final Set<Long> unanchored = new HashSet<>();
+
+    /** Further options of its next client. */
+    UnaryOperator<UnibusClientBuilder> options = UnaryOperator.identity();
 
     private final SimulatedTime time;
     private final SimulatedNode node;
@@ -169,7 +173,7 @@ final class SimulatedPeer {
         note("starts");
         runs++;
         process = newProcess();
-        UnibusClientBuilder builder = UnibusClient.builder(SimulatedNode.URL)
+        UnibusClientBuilder builder = options.apply(UnibusClient.builder(SimulatedNode.URL))
                 .listener(new Recorder())
                 .random(new SeededRandom(((long) seed << Integer.SIZE) + runs));
         UnibusClient started = (rekeysManually ? builder.manualRekeys() : builder)

@@ -272,6 +272,17 @@ public final class RoomCalls {
         return begin(request, Optional.empty(), finishes, call -> {});
     }
 
+    /** Opens a call, and reports its end with its failure on a thread of the client. */
+    public OutgoingCall open(CallRequest request, boolean finishes, Consumer<Optional<Throwable>> onEnd) {
+        return begin(
+                request,
+                Optional.empty(),
+                finishes,
+                call -> parts.runtime()
+                        .executor(ClientRuntime.Work.CALLS)
+                        .execute(() -> onEnd.accept(call.failure().map(Throwable.class::cast))));
+    }
+
     private CallerHandle begin(
             CallRequest request, Optional<WholeBody> reply, boolean finishes, Consumer<CallerSide> onEnd) {
         CallerSide call = new CallerSide(clock, request, reply, chooser::seek, ended -> {

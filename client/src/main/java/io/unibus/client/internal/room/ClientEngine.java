@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 /** Connects the parts of one client, starts them, and ends them in order. Thread-safe. */
 public final class ClientEngine {
     /** The time for which running handlers and unsent messages are waited for. */
-    private static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
+    public static final Duration DRAIN_LIMIT = Duration.ofSeconds(5);
 
     /** The time after that in which a queue takes back the jobs that still run. */
     private static final Duration HAND_BACK_LIMIT = Duration.ofSeconds(3);
@@ -192,8 +192,13 @@ public final class ClientEngine {
 
     /** Ends the client, or waits for the thread that does. */
     public void close() {
+        close(DRAIN_LIMIT);
+    }
+
+    /** Closes like {@link #close()}, with another time for running handlers and unsent messages. */
+    public void close(Duration drainLimit) {
         if (!closing.compareAndSet(false, true)) {
-            waitQuietly(closed::isDone, DRAIN_LIMIT.plus(HAND_BACK_LIMIT).plus(END_LIMIT.multipliedBy(2)));
+            waitQuietly(closed::isDone, drainLimit.plus(HAND_BACK_LIMIT).plus(END_LIMIT.multipliedBy(2)));
             return;
         }
         boolean interrupted = Thread.interrupted(); // an interrupt must not keep the client from closing everything
@@ -201,7 +206,7 @@ public final class ClientEngine {
             List<JoinedRoom> rooms = directory.stop();
             callsOf(rooms).forEach(RoomCalls::leave);
             jobsOf(rooms).forEach(JobEngine::leave);
-            waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), DRAIN_LIMIT);
+            waitQuietly(() -> ended.isCompletedExceptionally() || isDrained(rooms), drainLimit);
             interrupted |= Thread.interrupted();
             jobsOf(rooms).forEach(JobEngine::handBack);
             waitQuietly(() -> jobsOf(rooms).stream().allMatch(JobEngine::hasHandedBack), HAND_BACK_LIMIT);
