@@ -12,5 +12,4 @@ await queue.work('report', async (job) => {
   await job.sleep('pause', 500);
   return job.step('polish', () => askModel(`Polish ${draft}`));
 });
-for (const name of ['SIGINT', 'SIGTERM']) process.once(name, () => bus.close());
-await bus.run();
+await bus.run({ drainMs: 60_000 });

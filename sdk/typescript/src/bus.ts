@@ -1,6 +1,7 @@
 import process from 'node:process';
 import { Gateway, type Hello } from './gateway.js';
-import { Room } from './room.js';
+import type { Hook } from './hook.js';
+import { type Policy, Room } from './room.js';
 import { type ErrorListener, Services } from './services.js';
 import { RequestedStream, type Stream } from './streams.js';
 import type { Abortable, BusEvent, CreateRoomOptions, Invitation, InvitationString, InvitationStringOptions, RoomInfo } from './types.js';
@@ -31,16 +32,22 @@ export interface ConnectOptions extends Abortable {
   log?: ((line: string) => void) | undefined;
   /** Gets errors that nobody awaits, which by default go to standard error. */
   onError?: ErrorListener | undefined;
+  /** Lets each call wait for a worker with a free slot, unless its own options say otherwise. */
+  wait?: boolean | undefined;
+  /** Surrounds each outgoing and incoming call and job. */
+  hook?: Hook | undefined;
 }
 
 /** Starts `unibus gateway`, and resolves when it has connected. The bus keeps the program running until it is closed. */
 export async function connect(options: ConnectOptions = {}): Promise<Bus> {
-  const { signal, executable = 'unibus', args = [], env, log = logLine, onError = logError } = options;
+  const { signal, executable = 'unibus', args = [], env, log = logLine, onError = logError, wait = false, hook } = options;
   signal?.throwIfAborted();
   const named = (['profile', 'identity', 'url', 'ca', 'state'] as const).filter((name) => options[name] !== undefined);
   const gateway = new Gateway({ executable, args: [...named.map((name) => `--${name}=${options[name]}`), ...args], env, log });
   try {
-    return new Bus(gateway, await gateway.hello({ signal }), onError);
+    const hello = await gateway.hello({ signal });
+    if (wait) gateway.checkWaiting();
+    return new Bus(gateway, hello, { wait, hook, onError });
   } catch (error) {
     await gateway.close(signal?.aborted ? 0 : UNCONNECTED_EXIT_MS);
     throw error;
@@ -63,24 +70,27 @@ export class Bus implements AsyncDisposable {
   readonly version: string;
   readonly #gateway: Gateway;
   readonly #services: Services;
+  readonly #policy: Policy;
+  #graceMs: number | undefined;
   #closed: Promise<void> | undefined;
 
-  constructor(gateway: Gateway, { endpoint, version }: Hello, onError: ErrorListener) {
+  constructor(gateway: Gateway, { endpoint, version }: Hello, policy: Policy) {
     this.endpoint = endpoint;
     this.version = version;
     this.#gateway = gateway;
-    this.#services = new Services(gateway, onError);
+    this.#services = new Services(gateway, policy.onError);
+    this.#policy = policy;
   }
 
   /** Joins a room that this identity is a member of or invited to, by its subject or id. */
   async room(room: string, options?: Abortable): Promise<Room> {
-    return new Room(this.#gateway, this.#services, await this.#gateway.request('rooms.join', { ...options, room }));
+    return new Room(this.#gateway, this.#services, this.#policy, await this.#gateway.request('rooms.join', { ...options, room }));
   }
 
   /** Creates a room, and owns it. */
   async createRoom(subject?: string, options?: CreateRoomOptions): Promise<Room> {
     this.#gateway.checkQueueOptions(options?.queue);
-    return new Room(this.#gateway, this.#services, await this.#gateway.request('rooms.create', { ...options, subject }));
+    return new Room(this.#gateway, this.#services, this.#policy, await this.#gateway.request('rooms.create', { ...options, subject }));
   }
 
   async rooms(options?: Abortable): Promise<RoomInfo[]> {
@@ -119,18 +129,33 @@ export class Bus implements AsyncDisposable {
     return new RequestedStream<BusEvent>(this.#gateway, 'events', { ...options }, 'endless').opened();
   }
 
-  /** Waits until the bus is closed, which aborting the signal does. Rejects if the gateway dies. */
-  async run({ signal }: Abortable = {}): Promise<void> {
-    const stopListening = onAbort(signal, () => void this.close());
-    await this.#gateway.ended.finally(stopListening);
+  /**
+   * Waits until the bus is closed, which aborting the signal does. Rejects if the gateway dies.
+   * With `drainMs`, SIGTERM and SIGINT close the bus too, and closing gives running handlers that time. A second SIGINT ends the program.
+   */
+  async run({ signal, drainMs }: Abortable & { drainMs?: number | undefined } = {}): Promise<void> {
+    const close = () => void this.close();
+    if (drainMs !== undefined) {
+      if (!(drainMs >= 0)) throw new RangeError(`The option drainMs must be 0 or more milliseconds, not ${drainMs}`);
+      this.#graceMs = drainMs;
+      // SIGTERM may come twice: from the service manager, and from a parent that passes it on.
+      process.on('SIGTERM', close).once('SIGINT', close);
+    }
+    const stopListening = onAbort(signal, close);
+    try {
+      await this.#gateway.ended;
+    } finally {
+      stopListening();
+      process.off('SIGTERM', close).off('SIGINT', close);
+    }
   }
 
   /**
-   * Gives running handlers 5 s, sends what was published, and waits for the gateway's end. Loops over messages, presence and events end;
-   * whatever else still waits rejects. Never rejects itself.
+   * Gives running handlers 5 s or the `drainMs` of {@link run}, sends what was published, and waits for the gateway's end.
+   * Loops over messages, presence and events end; whatever else still waits rejects. Never rejects itself.
    */
   close(): Promise<void> {
-    this.#closed ??= this.#services.close().then(() => this.#gateway.close());
+    this.#closed ??= this.#services.close(this.#graceMs).then(() => this.#gateway.close());
     return this.#closed;
   }
 

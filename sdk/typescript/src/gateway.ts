@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import { LineBatch } from './batch.js';
 import { Budget } from './budget.js';
 import { GatewayError, UnibusError } from './errors.js';
 import { GatewayProcess, type Launch } from './process.js';
@@ -9,6 +10,8 @@ import { decode, decodeError, encode, type Fields, isObject, type WireError } fr
 const PROTOCOL = 1;
 /** How long closing waits for the turn of requests that are still queued. */
 const DRAIN_MS = 10_000;
+/** Other lines are written at once: a program may exit or compute right after a `publish`, `confirm` or `progress`. */
+const BATCHED_METHODS = new Set(['request', 'call', 'finish']);
 
 export type StreamId = number | string;
 
@@ -23,16 +26,17 @@ export interface Receiver {
 /**
  * The budget that a request waits for. Parts have their own, so that open requests cannot hold up the answers that they wait for.
  * Endless streams wait for none: it could be for ever, and the gateway's refusal says more. Nor does a handler's answer, which
- * the gateway always takes.
+ * the gateway always takes. Calls that wait for a worker have their own, so that they keep nothing else out.
  */
-export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer';
+export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer' | 'waiting';
 
 export interface Hello {
   protocol: number;
   version: string;
   endpoint: string;
   queues?: boolean;
-  limits: { lineBytes: number; requests: number; requestBytes: number; streams: number };
+  waits?: boolean;
+  limits: { lineBytes: number; requests: number; requestBytes: number; streams: number; waitingCalls?: number; waitingBytes?: number };
 }
 
 interface Exchange {
@@ -53,6 +57,7 @@ interface Line {
 /** The JSON-RPC connection. It never stops reading: the gateway's window bounds what each stream holds. */
 export class Gateway {
   readonly #process: GatewayProcess;
+  readonly #lines = new LineBatch((lines) => this.#process.write(lines));
   readonly #log: Launch['log'];
   readonly #exchanges = new Map<StreamId, Exchange>();
   readonly #ended = deferred();
@@ -89,12 +94,13 @@ export class Gateway {
       const message = `unibus ${hello.version} speaks protocol ${hello.protocol}, and this package ${PROTOCOL}: install the package of that version`;
       throw new GatewayError('gateway-incompatible', message);
     }
-    const { lineBytes, requests, requestBytes, streams } = hello.limits;
+    const { lineBytes, requests, requestBytes, streams, waitingCalls = 0, waitingBytes = 0 } = hello.limits;
     this.#lineBytes = lineBytes;
     this.#budgets = {
       request: new Budget((requests - streams) / 2, requestBytes / 4),
       part: new Budget((requests - streams) / 2, requestBytes / 2),
       stream: new Budget(streams * 0.75, requestBytes / 8),
+      ...(hello.waits && { waiting: new Budget(waitingCalls, waitingBytes / 2) }),
     };
     this.#hasQueues = hello.queues ?? false;
     return hello;
@@ -104,6 +110,12 @@ export class Gateway {
   checkQueueOptions(...options: unknown[]): void {
     if (this.#hasQueues || options.every((option) => option === undefined || option === false)) return;
     throw new GatewayError('gateway-incompatible', 'This command unibus has no queues: install version 0.3 or newer');
+  }
+
+  /** Refuses waiting calls if the gateway would let them fail as `busy`. */
+  checkWaiting(): void {
+    if (this.#budgets.waiting) return;
+    throw new GatewayError('gateway-incompatible', 'This command unibus has no calls that wait: install version 0.3 or newer');
   }
 
   async request<T>(method: string, params: Abortable & Fields, lane: Lane = 'request'): Promise<T> {
@@ -128,6 +140,7 @@ export class Gateway {
   start(method: string, params: Abortable, lane: Lane, receiver: Receiver): StreamId {
     params.signal?.throwIfAborted();
     if (this.#refusal) throw this.#refusal;
+    if (lane === 'waiting') this.checkWaiting();
     const id = ++this.#lastId;
     let line = JSON.stringify({ jsonrpc: '2.0', id, method, params: encode(params) });
     const bytes = Buffer.byteLength(line);
@@ -143,7 +156,7 @@ export class Gateway {
       bytes,
       start: () => {
         exchange.isWritten = true;
-        this.#process.write(line);
+        this.#lines.add(line, !BATCHED_METHODS.has(method));
         line = '';
       },
     };
@@ -184,11 +197,12 @@ export class Gateway {
       this.forget(id)?.fail(this.#refusal);
     }
     await settled(Promise.all([this.#budgets.request?.drained(), this.#budgets.part?.drained()]), DRAIN_MS);
+    this.#lines.flush();
     await this.#process.stop(patienceMs);
   }
 
   #notify(method: string, params: Fields): void {
-    this.#process.write(JSON.stringify({ jsonrpc: '2.0', method, params }));
+    this.#lines.add(JSON.stringify({ jsonrpc: '2.0', method, params }), true);
   }
 
   #receive(text: string): void {

@@ -1,7 +1,9 @@
 import { Buffer } from 'node:buffer';
 import { CallError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 import type { Gateway, Lane } from './gateway.js';
+import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
+import type { WithJson } from './json.js';
 import { type JobSteps, type StepStore, stepsOf } from './steps.js';
 import type { Body, Content, Instance } from './types.js';
 import { decode, encode, encodeBody, type Fields, isObject } from './wire.js';
@@ -27,6 +29,13 @@ export interface IncomingCall extends AsyncIterable<Content> {
   send(body: Body): Promise<void>;
 }
 
+/** An {@link IncomingCall} that can also be read as JSON, whole or part by part. */
+export interface JsonCall extends IncomingCall {
+  /** Reads all that the caller sends, up to 16 MiB, as one JSON value. Nothing checks that it is a `V`. */
+  json<V = unknown>(): Promise<V>;
+  [Symbol.asyncIterator](): AsyncIterator<WithJson<Content>>;
+}
+
 /** A job as its handler sees it. A job may be run more than once: use its id to make an effect happen once. */
 export interface IncomingJob extends Content {
   readonly id: string;
@@ -41,7 +50,7 @@ export interface IncomingJob extends Content {
 }
 
 /** An {@link IncomingJob} with all that a queue adds. */
-export interface QueueJob extends IncomingJob, JobSteps {
+export interface QueueJob extends WithJson<IncomingJob>, JobSteps {
   /** The submitter's headers, by their names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
 }
@@ -51,6 +60,9 @@ type Answer = Body | undefined | void;
 
 /** Returns the reply, or yields its parts. The caller gets code and message of a {@link CallError}, and of other errors only the name. */
 export type CallHandler = (call: IncomingCall) => Answer | AsyncIterable<Body> | Promise<Answer | AsyncIterable<Body>>;
+
+/** A {@link CallHandler} that may read JSON. */
+export type JsonCallHandler = (call: JsonCall) => ReturnType<CallHandler>;
 
 /** Returns the result. After an error, a queue tries the job again, and a room with history fails it for good. */
 export type JobHandler = (job: IncomingJob) => Answer | Promise<Answer>;
@@ -62,27 +74,34 @@ export type QueueJobHandler = (job: QueueJob) => Answer | Promise<Answer>;
 export class IncomingStream {
   readonly #gateway: Gateway;
   readonly #fields: Fields;
-  readonly #inbox: Inbox<Content>;
+  readonly #inbox: Inbox<WithJson<Content>>;
   readonly #abort = new AbortController();
   #sending = 0;
 
   constructor(gateway: Gateway, { stream, ...fields }: Fields) {
     this.#gateway = gateway;
     this.#fields = fields;
-    const inbox = new Inbox<Content>(gateway);
+    const inbox = new Inbox<WithJson<Content>>(gateway);
     this.#inbox = inbox;
     inbox.id = stream as string;
     gateway.adopt(inbox.id, { item: inbox.item.bind(inbox), end: () => inbox.end(), fail: (error) => this.#lose(error) });
   }
 
-  asCall(): IncomingCall {
+  /** Returns what a hook learns of the call or job. */
+  describe(): Pick<Operation, 'headers' | 'peer' | 'jobId' | 'attempt'> {
+    const { headers, caller, submitter, id, attempt } = this.#fields as unknown as QueueJob & { caller?: Instance };
+    return caller ? { headers, peer: caller.endpoint } : { headers, peer: submitter, jobId: id, attempt };
+  }
+
+  asCall(): JsonCall {
     let whole: Promise<Uint8Array> | undefined;
     const bytes = () => (whole ??= readWhole(call));
-    const call: IncomingCall = {
+    const call: JsonCall = {
       ...decode<Pick<IncomingCall, 'service' | 'caller' | 'headers'>>(this.#fields),
       signal: this.#abort.signal,
       bytes,
       text: async () => Buffer.from(await bytes()).toString(),
+      json: async () => JSON.parse(await call.text()),
       send: (body) => this.#send(body),
       [Symbol.asyncIterator]: () => ({ next: () => this.#inbox.next() }),
     };
@@ -103,19 +122,13 @@ export class IncomingStream {
   }
 
   /** Runs a handler, and ends the stream with its outcome. Errors that the other side does not learn in full go to `report`. */
-  async answer(handler: () => ReturnType<CallHandler>, report: (error: unknown) => void): Promise<void> {
+  async answer(handler: () => ReturnType<CallHandler>, around: Around | undefined, report: (error: unknown) => void): Promise<void> {
     try {
-      const answer = await handler();
-      if (isAsyncIterable(answer)) {
-        for await (const part of answer) await this.#send(part);
-        await this.#finish({});
-      } else {
-        await this.#finish(encodeBody(answer ?? undefined));
-      }
+      await (around ? around(() => this.#run(handler)) : this.#run(handler));
     } catch (error) {
       await this.#finishWith(error, report);
     } finally {
-      // A queue waits to learn that the handler of a cancelled or sleeping job has ended.
+      // The gateway keeps the slot of a cancelled call or job until it learns that the handler has ended.
       if (this.#abort.signal.aborted) this.#gateway.cancel(this.#inbox.id);
       this.#gateway.forget(this.#inbox.id);
       this.#inbox.discard('ended');
@@ -123,7 +136,19 @@ export class IncomingStream {
   }
 
   cancel(why: string): void {
-    this.#cancelWith(new CallError('cancelled', why, { ran: 'unknown' }));
+    this.#gateway.cancel(this.#inbox.id);
+    this.#gateway.forget(this.#inbox.id)?.fail(new CallError('cancelled', why, { ran: 'unknown' }));
+  }
+
+  async #run(handler: () => ReturnType<CallHandler>): Promise<void> {
+    this.#abort.signal.throwIfAborted(); // a hook may have taken its time
+    const answer = await handler();
+    if (isAsyncIterable(answer)) {
+      for await (const part of answer) await this.#send(part);
+      await this.#finish({});
+    } else {
+      await this.#finish(encodeBody(answer ?? undefined));
+    }
   }
 
   async #finishWith(error: unknown, report: (error: unknown) => void): Promise<void> {
@@ -163,18 +188,13 @@ export class IncomingStream {
     try {
       await this.#request(method, params, lane);
     } catch (error) {
-      if (tellsOfEnd(error)) this.#cancelWith(error); // the refusal of a part can come before the notice that the call has ended
+      if (tellsOfEnd(error)) this.#lose(error); // the refusal of a part can come before the notice that the call has ended
       throw error;
     }
   }
 
   #request<T>(method: string, params: Fields, lane: Lane = 'part'): Promise<T> {
     return this.#gateway.request(method, { stream: this.#inbox.id, ...params, signal: this.#abort.signal }, lane);
-  }
-
-  #cancelWith(error: unknown): void {
-    this.#gateway.cancel(this.#inbox.id);
-    this.#gateway.forget(this.#inbox.id)?.fail(error);
   }
 
   #lose(error: unknown): void {

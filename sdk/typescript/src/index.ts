@@ -2,7 +2,18 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 export { type Bus, type ConnectOptions, connect } from './bus.js';
 export { BulkSubmitError, CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
-export type { CallHandler, IncomingCall, IncomingJob, JobHandler, QueueJob, QueueJobHandler } from './incoming.js';
+export type { Hook, Operation } from './hook.js';
+export type {
+  CallHandler,
+  IncomingCall,
+  IncomingJob,
+  JobHandler,
+  JsonCall,
+  JsonCallHandler,
+  QueueJob,
+  QueueJobHandler,
+} from './incoming.js';
+export { json, type WithJson } from './json.js';
 export type { Room } from './room.js';
 export type { ErrorListener, Service } from './services.js';
 export type { JobSteps } from './steps.js';

@@ -1,7 +1,9 @@
 import type { Gateway } from './gateway.js';
-import type { CallHandler, QueueJobHandler } from './incoming.js';
+import { type Around, around, type Hook, type Operation } from './hook.js';
+import type { JsonCallHandler, QueueJobHandler } from './incoming.js';
 import { type Change, type JobFields, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
-import type { Service, Services } from './services.js';
+import type { WithJson } from './json.js';
+import type { ErrorListener, Service, Services } from './services.js';
 import { type Call, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';
 import type {
   Abortable,
@@ -29,6 +31,13 @@ import type {
 } from './types.js';
 import { encodeBody, type Fields } from './wire.js';
 
+/** What a bus applies to the calls and jobs of all its rooms. */
+export interface Policy {
+  wait: boolean;
+  hook: Hook | undefined;
+  onError: ErrorListener;
+}
+
 /** A room that this identity has joined. Its fields are those of that moment. */
 export class Room {
   readonly roomId: string;
@@ -41,8 +50,14 @@ export class Room {
   readonly queue: boolean;
   readonly #gateway: Gateway;
   readonly #services: Services;
+  readonly #policy: Policy;
 
-  constructor(gateway: Gateway, services: Services, { roomId, subject, role, encrypted, history, queue = false }: RoomInfo) {
+  constructor(
+    gateway: Gateway,
+    services: Services,
+    policy: Policy,
+    { roomId, subject, role, encrypted, history, queue = false }: RoomInfo,
+  ) {
     this.roomId = roomId;
     this.subject = subject;
     this.role = role;
@@ -51,6 +66,7 @@ export class Room {
     this.queue = queue;
     this.#gateway = gateway;
     this.#services = services;
+    this.#policy = policy;
   }
 
   /** Publishes a message. Messages keep the order of these calls, also if they are not awaited one by one. */
@@ -60,37 +76,47 @@ export class Room {
 
   /** Subscribes, by default from now. Once this resolves, each message is kept until it is read. */
   subscribe(options?: StartOptions): Promise<Subscription> {
-    return new RequestedStream<Message>(this.#gateway, 'subscribe', this.#params({ ...options }), 'endless').opened();
+    return new RequestedStream<WithJson<Message>>(this.#gateway, 'subscribe', this.#params({ ...options }), 'endless').opened();
   }
 
   /** Reads the history up to now, by default from its beginning. A saved position is read, and not moved. */
-  history(options?: StartOptions & { limit?: number | undefined }): Stream<Message> {
+  history(options?: StartOptions & { limit?: number | undefined }): Stream<WithJson<Message>> {
     return new RequestedStream(this.#gateway, 'history', this.#params({ ...options }), 'stream');
   }
 
   /** Reads the last `limit` (50) messages before a cursor, or before the end, oldest first. */
-  page(options?: Abortable & { before?: string | undefined; limit?: number | undefined }): Promise<{ messages: Message[]; more: boolean }> {
+  page(
+    options?: Abortable & { before?: string | undefined; limit?: number | undefined },
+  ): Promise<{ messages: WithJson<Message>[]; more: boolean }> {
     return this.#request('page', { ...options });
   }
 
   /** Calls a service, and waits for its whole reply. */
-  async request(service: string, body?: Body, options?: CallOptions): Promise<Reply> {
-    return await this.#request('request', { ...options, service, ...encodeBody(body) });
+  async request(service: string, body?: Body, options?: CallOptions): Promise<WithJson<Reply>> {
+    const params = this.#callParams(service, encodeBody(body), options);
+    const send = (sent: Fields) => this.#gateway.request<WithJson<Reply>>('request', sent, params.wait ? 'waiting' : 'request');
+    const hooked = this.#around('call', service, { headers: options?.headers ?? {} });
+    return await (hooked ? hooked((headers) => send({ ...params, headers })) : send(params));
   }
 
   /** Calls a service, and gives its reply as it comes. */
   stream(service: string, body?: Body, options?: CallOptions): ReplyStream {
-    return new RequestedStream(this.#gateway, 'call', this.#params({ ...options, service, ...encodeBody(body) }), 'stream');
+    return this.#open(service, encodeBody(body), options);
   }
 
   /** Opens a call in which both sides talk. */
   call(service: string, options?: CallOptions): Promise<Call> {
-    return new RequestedStream<Content>(this.#gateway, 'call', this.#params({ ...options, service, twoWay: true }), 'stream').opened();
+    return this.#open(service, { twoWay: true }, options).opened();
   }
 
-  /** Offers a service to the room's members. Handlers run concurrently. */
-  serve(service: string, handler: CallHandler, options?: OfferOptions): Promise<Service> {
-    return this.#services.offer('serve', { ...options, room: this.roomId, service }, (stream) => handler(stream.asCall()));
+  /** Offers a service to the room's members. Handlers run concurrently, and each holds its slot until it has ended. */
+  serve(service: string, handler: JsonCallHandler, options?: OfferOptions): Promise<Service> {
+    return this.#services.offer(
+      'serve',
+      { ...options, room: this.roomId, service },
+      (stream) => handler(stream.asCall()),
+      (stream) => this.#around('serve', service, stream.describe()),
+    );
   }
 
   /** Lists who is there, with their services. */
@@ -107,12 +133,22 @@ export class Room {
   async submit(service: string, body?: Body, options?: SubmitOptions): Promise<Job> {
     const { delayMs, at, priority, group, timeLimitMs, backoffMs, headers } = options ?? {};
     this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
-    return jobOf(this.#request, await this.#request('jobs.submit', jobParams({ ...options, service, body })));
+    const params = jobParams({ ...options, service, body });
+    const store = async (sent: Fields) => jobOf(this.#request, await this.#request('jobs.submit', sent));
+    const hooked = this.#around('submit', service, { headers: headers ?? {} });
+    return await (hooked ? hooked((changed) => store(this.queue ? { ...params, headers: changed } : params)) : store(params));
   }
 
   /** Stores any number of jobs in their order. At the first that is refused, a `BulkSubmitError` says which were accepted. */
-  submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<Job[]> {
-    return submitAll(this.#request, requests, options);
+  async submitAll(requests: Iterable<JobRequest>, options?: Abortable): Promise<Job[]> {
+    const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
+    const [service = '', ...others] = new Set(jobs.map((job) => job.service));
+    const hooked = this.#around('submit', others.length === 0 ? service : '', { headers: {} });
+    if (!hooked) return await submitAll(this.#request, jobs, options);
+    return await hooked((added) => {
+      if (this.queue) for (const job of jobs) job.headers = { ...job.headers, ...added };
+      return submitAll(this.#request, jobs, options);
+    });
   }
 
   /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
@@ -145,14 +181,19 @@ export class Room {
     return (await this.#request<Change>('schedules.remove', { ...options, name })).changed;
   }
 
-  /** Takes the jobs of a service. In a queue, a cancelled job holds its slot and its group until its handler has ended. */
+  /** Takes the jobs of a service. A cancelled job holds its slot and its group until its handler has ended. */
   async work(service: string, handler: QueueJobHandler, options?: WorkOptions): Promise<Service> {
     const { rateLimit, ...offer } = options ?? {};
     this.#gateway.checkQueueOptions(rateLimit);
     // The gateway refuses a 0, and would take a limit without its fields for none.
     const rate = rateLimit === undefined ? {} : { rateStarts: rateLimit.starts || 0, ratePeriodMs: rateLimit.periodMs };
-    const params = { ...offer, ...rate, confirmsEnd: true, room: this.roomId, service };
-    return await this.#services.offer('work', params, (stream) => handler(stream.asJob()));
+    const params = { ...offer, ...rate, room: this.roomId, service };
+    return await this.#services.offer(
+      'work',
+      params,
+      (stream) => handler(stream.asJob()),
+      (stream) => this.#around('work', service, stream.describe()),
+    );
   }
 
   /** Lists the members that the owners have signed, with the fingerprint to compare by voice. */
@@ -184,6 +225,23 @@ export class Room {
   }
 
   readonly #request: RoomRequest = (method, params) => this.#gateway.request(method, this.#params(params));
+
+  #open(service: string, fields: Fields, options: CallOptions | undefined): RequestedStream<WithJson<Content>> {
+    const params = this.#callParams(service, fields, options);
+    const hooked = this.#around('call', service, { headers: options?.headers ?? {} });
+    return new RequestedStream(this.#gateway, 'call', params, params.wait ? 'waiting' : 'stream', hooked);
+  }
+
+  #callParams(service: string, fields: Fields, options: CallOptions | undefined): Abortable & Fields {
+    return { ...options, ...fields, room: this.roomId, service, wait: options?.wait ?? this.#policy.wait };
+  }
+
+  #around(kind: Operation['kind'], service: string, details: Omit<Operation, 'kind' | 'room' | 'service'>): Around | undefined {
+    const { hook, onError } = this.#policy;
+    if (!hook) return undefined;
+    const operation = { kind, room: this.subject, service, ...details, headers: { ...details.headers } };
+    return around(hook, operation, (error) => queueMicrotask(() => onError(error, { service })));
+  }
 
   #params(params: Abortable & Fields): Abortable & Fields {
     return { ...params, room: this.roomId };

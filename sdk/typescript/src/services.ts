@@ -1,5 +1,6 @@
 import { GatewayError } from './errors.js';
 import type { Gateway } from './gateway.js';
+import type { Around } from './hook.js';
 import { type CallHandler, IncomingStream } from './incoming.js';
 import type { OfferOptions } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
@@ -14,7 +15,7 @@ export interface Service extends AsyncDisposable {
   close(options?: { graceMs?: number }): Promise<void>;
 }
 
-/** Is told of errors that nobody awaits: those of handlers, and the end of a service. */
+/** Is told of errors that nobody awaits: those of handlers and of the hook, and the end of a service. */
 export type ErrorListener = (error: unknown, context: { service: string }) => void;
 
 /** The open services of a bus. */
@@ -32,6 +33,7 @@ export class Services {
     method: 'serve' | 'work',
     params: OfferOptions & { room: string; service: string },
     handler: (stream: IncomingStream) => ReturnType<CallHandler>,
+    around: (stream: IncomingStream) => Around | undefined,
   ): Promise<Service> {
     const gateway = this.#gateway;
     const running = new Map<IncomingStream, Promise<void>>();
@@ -51,13 +53,14 @@ export class Services {
       for (const stream of running.keys()) stream.cancel('The service was closed');
     };
 
+    const confirming = { ...params, confirmsEnd: true };
     // Calls keep coming until the gateway has answered the cancel, and each must be answered.
-    const id = gateway.start(method, params, 'endless', {
+    const id = gateway.start(method, confirming, 'endless', {
       open: opened.resolve,
       item(value) {
         const stream = new IncomingStream(gateway, value);
         if (isOver) return stream.cancel('The service was closed');
-        const answered = stream.answer(() => handler(stream), report);
+        const answered = stream.answer(() => handler(stream), around(stream), report);
         running.set(
           stream,
           answered.then(() => void running.delete(stream)),
@@ -89,7 +92,7 @@ export class Services {
     return service;
   }
 
-  async close(): Promise<void> {
-    await Promise.all([...this.#open].map((service) => service.close()));
+  async close(graceMs = GRACE_MS): Promise<void> {
+    await Promise.all([...this.#open].map((service) => service.close({ graceMs })));
   }
 }

@@ -1,10 +1,10 @@
 // The steps, sleeps and progress of one run of a job's handler.
+
 import { JobSleep } from './errors.js';
+import { JSON_TYPE } from './json.js';
 import type { Body, Content } from './types.js';
 import { ignore } from './waiting.js';
 import { isObject } from './wire.js';
-
-const JSON_TYPE = 'application/json';
 
 /** What a handler can store in a queue. In a room with history, these methods reject as `room-not-a-queue`. */
 export interface JobSteps {

@@ -1,5 +1,7 @@
 import type { Gateway, Lane } from './gateway.js';
+import type { Around } from './hook.js';
 import { Inbox } from './inbox.js';
+import type { WithJson } from './json.js';
 import type { Abortable, Body, Content, Instance, Message } from './types.js';
 import { deferred, ignore, onAbort } from './waiting.js';
 import { decode, encodeBody, type Fields } from './wire.js';
@@ -15,13 +17,13 @@ export interface Stream<T> extends AsyncIterableIterator<T>, AsyncDisposable {
  * The messages of a room. With a saved position, a message is confirmed when the next is asked for. So the one at which a loop ends by
  * `throw`, `break` or `return` is delivered again, and an adapter that reads ahead, such as `Readable.from`, confirms too early.
  */
-export interface Subscription extends Stream<Message> {
+export interface Subscription extends Stream<WithJson<Message>> {
   /** Confirms the messages that were read. Call it before leaving a loop whose last message is done. */
   confirm(): void;
 }
 
 /** The parts of a reply. */
-export interface ReplyStream extends Stream<Content> {
+export interface ReplyStream extends Stream<WithJson<Content>> {
   /** The instance that has answered, once the reply is complete. */
   readonly worker: Instance | undefined;
 }
@@ -40,11 +42,14 @@ export class RequestedStream<T> implements Stream<T> {
   readonly #gateway: Gateway;
   readonly #inbox: Inbox<T>;
   readonly #opened = deferred();
+  /** Settles when the stream is over, however that came about. */
+  readonly #ended = deferred();
+  #isClosed = false;
   readonly #signal: AbortSignal | undefined;
   #failure: { error: unknown } | undefined;
   #stopListening = ignore;
 
-  constructor(gateway: Gateway, method: string, params: Abortable & Fields, lane: Lane) {
+  constructor(gateway: Gateway, method: string, params: Abortable & Fields, lane: Lane, around?: Around) {
     const inbox = new Inbox<T>(gateway, method === 'subscribe' && typeof params.saved === 'string');
     this.#gateway = gateway;
     this.#inbox = inbox;
@@ -56,6 +61,7 @@ export class RequestedStream<T> implements Stream<T> {
         this.worker = decode<{ worker?: Instance }>(result).worker;
         this.#opened.resolve();
         this.#stopListening();
+        this.#ended.resolve();
         inbox.end();
       },
       fail: (error: unknown) => {
@@ -64,17 +70,21 @@ export class RequestedStream<T> implements Stream<T> {
         else inbox.fail(error);
       },
     };
-    try {
-      inbox.id = gateway.start(method, params, lane, receiver);
-    } catch (error) {
-      receiver.fail(error);
-      return;
-    }
     this.#stopListening = onAbort(params.signal, (error) => {
       this.#fail(error);
       inbox.discard({ error });
       gateway.cancel(inbox.id);
     });
+    const start = (changes?: Fields) => {
+      try {
+        if (!this.#isClosed) inbox.id = gateway.start(method, { ...params, ...changes }, lane, receiver);
+      } catch (error) {
+        receiver.fail(error);
+      }
+      return this.#ended.promise;
+    };
+    if (around) around((headers) => start({ headers })).catch(receiver.fail);
+    else void start();
   }
 
   /** Resolves when the stream is in effect. */
@@ -106,6 +116,8 @@ export class RequestedStream<T> implements Stream<T> {
   }
 
   close(): void {
+    this.#isClosed = true;
+    this.#ended.resolve();
     this.#stopListening();
     this.#inbox.discard('ended');
     this.#gateway.cancel(this.#inbox.id);
@@ -130,6 +142,7 @@ export class RequestedStream<T> implements Stream<T> {
   #fail(error: unknown): void {
     this.#failure ??= { error };
     this.#opened.reject(error);
+    this.#ended.reject(error);
     this.#stopListening();
   }
 }

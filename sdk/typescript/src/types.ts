@@ -1,3 +1,5 @@
+import type { WithJson } from './json.js';
+
 /** Lets a caller give up. What was waiting then rejects with the signal's reason; a write may still take effect. */
 export interface Abortable {
   signal?: AbortSignal | undefined;
@@ -102,6 +104,8 @@ export interface CallOptions extends Abortable {
   workers?: readonly string[] | undefined;
   /** Lets the call run again if its worker seems lost. */
   idempotent?: boolean | undefined;
+  /** Lets the call wait until its time-out for a worker with a free slot. By default as given to `connect`. */
+  wait?: boolean | undefined;
 }
 
 export interface Reply extends Content {
@@ -206,9 +210,9 @@ export interface Job {
   readonly steps?: readonly string[];
   readonly errors?: readonly FailedAttempt[];
   /** Waits for the result, and rejects with a `CallError` if the job fails. Giving up leaves the job alone. */
-  result(options?: Abortable & { timeoutMs?: number | undefined }): Promise<JobResult>;
+  result(options?: Abortable & { timeoutMs?: number | undefined }): Promise<WithJson<JobResult>>;
   /** Fetches what was submitted. Rejects as `expired` when the job has ended, and the queue no longer has it. */
-  content(options?: Abortable): Promise<JobContent>;
+  content(options?: Abortable): Promise<WithJson<JobContent>>;
   /** Cancels the job, and gives false if it has ended before. A running job ends when its handler has stopped. */
   cancel(options?: Abortable): Promise<boolean>;
   /** Gives a failed job all its attempts again, and gives false if it is not failed. It keeps its steps. */

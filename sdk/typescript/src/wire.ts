@@ -1,6 +1,8 @@
 // Translates between the values of the gateway's protocol and those of this library.
+
 import { Buffer } from 'node:buffer';
 import { CallError, UnibusError } from './errors.js';
+import { withJson } from './json.js';
 import type { Body, Content } from './types.js';
 
 export type Fields = Record<string, unknown>;
@@ -11,13 +13,24 @@ export interface WireError {
 }
 
 const utf8 = new TextEncoder();
+const snakeCase = cached((name) => name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`));
+const camelCase = cached((name) => name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase()));
+
+/** Converts each name once. The names are those of the protocol, so they are few. */
+function cached(convert: (name: string) => string): (name: string) => string {
+  const known = new Map<string, string>();
+  return (name) => {
+    if (!known.has(name)) known.set(name, convert(name));
+    return known.get(name) as string;
+  };
+}
 
 /** Gives params the protocol's names, and leaves out the signal. */
 export function encode(params: object): Fields {
   const fields: Fields = {};
   for (const [name, value] of Object.entries(params)) {
     if (name === 'signal') continue;
-    fields[name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`)] = name === 'history' && isObject(value) ? encode(value) : value;
+    fields[snakeCase(name)] = name === 'history' && isObject(value) ? encode(value) : value;
   }
   return fields;
 }
@@ -30,20 +43,18 @@ export function encodeBody(body: Body | undefined): Fields {
     if ('data' in body && body.data instanceof Uint8Array) return { type: body.type, ...encodeBody(body.data) };
     if ('text' in body && typeof body.text === 'string') return { type: body.type, text: body.text };
   }
-  throw new TypeError(
-    "A body is a string, a Uint8Array, { type, text } or { type, data }; for JSON, give { type: 'application/json', text }",
-  );
+  throw new TypeError('A body is a string, a Uint8Array, { type, text } or { type, data }; for JSON, give json(value)');
 }
 
 /** Gives fields their names in camel case, and makes times, errors and content what the types promise. */
 export function decode<T>(fields: Fields): T {
   const result: Fields = {};
   for (const [name, value] of Object.entries(fields)) {
-    result[name.replace(/_([a-z])/g, (_, letter: string) => letter.toUpperCase())] = decodeField(name, value);
+    result[camelCase(name)] = decodeField(name, value);
   }
   const { text, data } = fields;
-  if (typeof text === 'string') return Object.assign(result, { data: utf8.encode(text) }) as T;
-  if (typeof data === 'string') return withBytes(result, new Uint8Array(Buffer.from(data, 'base64url'))) as T;
+  if (typeof text === 'string') return withJson(Object.assign(result, { text, data: utf8.encode(text) })) as T;
+  if (typeof data === 'string') return withJson(withBytes(result, new Uint8Array(Buffer.from(data, 'base64url')))) as T;
   return result as T;
 }
 

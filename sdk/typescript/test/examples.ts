@@ -15,7 +15,7 @@ test("the README's code is that of the examples", async () => {
   const [first, ...others] = [...(await read('README.md')).matchAll(/```ts\n(.*?)```/gs)].map((match) => match[1]);
 
   assert.equal(first, await read('examples/answer.ts'));
-  const examples = await Promise.all(['echo', 'submit', 'work'].map((name) => read(`examples/${name}.ts`)));
+  const examples = await Promise.all(['echo', 'submit', 'sum', 'work'].map((name) => read(`examples/${name}.ts`)));
   assert(others.length > 0);
   for (const block of others) assert(block && examples.join('').includes(block), block);
 });
@@ -62,4 +62,23 @@ test('work does the job of submit, and ends at SIGTERM', async (t) => {
   assert.equal((await promisify(execFile)(process.execPath, [built('submit')], { env })).stdout, '(Polish (Draft week 12))\n');
   await stop(worker, 'SIGTERM');
   assert.equal(worker.exitCode, 0);
+});
+
+test('traced continues the trace of a submitter in its handler', async (t) => {
+  const [, queue] = await sharedRoom('team.reports', { queue: true });
+  const worker = spawn(process.execPath, [built('traced')], { env });
+  t.after(() => stop(worker, 'SIGKILL'));
+  const [trace, parent] = ['12'.repeat(16), '34'.repeat(8)];
+
+  const job = await queue.submit('report', 'week 12', { headers: { traceparent: `00-${trace}-${parent}-01` } });
+  await lineOf(worker, new RegExp(`spanId: .*${parent}`));
+  assert.equal((await job.result()).text, `Report on week 12, in trace ${trace}`);
+});
+
+test('the hooks of the page on tracing are those of the examples', async () => {
+  const page = await read('../../docs/tracing.md');
+  for (const [language, file] of Object.entries({ ts: 'examples/traced.ts', python: '../python/examples/traced.py' })) {
+    const block = page.split(`\`\`\`${language}\n`)[1]?.split('```')[0];
+    assert(block && (await read(file)).includes(block), file);
+  }
 });

@@ -9,6 +9,9 @@ type Callable = ts.FunctionDeclaration | ts.MethodDeclaration | ts.MethodSignatu
 
 function print(name: string, fact: string): void {
   console.log(`${name}\t${fact.replace(/\s+/g, ' ')}`);
+  // What the package gives as a `WithJson<T>` is a `T` too.
+  const plain = fact.replace(/WithJson<(\w+)>/g, '$1');
+  if (plain !== fact) print(name, plain);
 }
 
 function hasModifier(node: ts.Node, word: string): boolean {

@@ -1,7 +1,8 @@
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { CallError, JobSleep, UnibusError } from '../errors.js';
-import { type CallHandler, type IncomingCall, isAsyncIterable, type QueueJob, type QueueJobHandler, readWhole } from '../incoming.js';
+import { isAsyncIterable, type JsonCall, type JsonCallHandler, type QueueJob, type QueueJobHandler, readWhole } from '../incoming.js';
+import type { WithJson } from '../json.js';
 import { decodeStep, encodeStep, type StepStore, stepsOf } from '../steps.js';
 import type { Body, Content, Instance } from '../types.js';
 import { decode, encodeBody } from '../wire.js';
@@ -12,14 +13,14 @@ const MOST_BYTES = 896 << 10;
 const MOST_STEPS = 1000;
 
 /** A call of the service `test`, without a deadline, that runs one handler without a node. */
-export class FakeCall implements IncomingCall {
+export class FakeCall implements JsonCall {
   readonly service: string = 'test';
   readonly caller: Instance;
   readonly headers: Readonly<Record<string, string>>;
   readonly signal: AbortSignal;
   /** The parts of the reply so far. */
-  readonly sent: Content[] = [];
-  readonly #unread: Content[];
+  readonly sent: WithJson<Content>[] = [];
+  readonly #unread: WithJson<Content>[];
   #whole: Promise<Uint8Array> | undefined;
 
   /** Takes what the caller sends. `name` and `endpoint` are those of the caller, and `signal` cancels the call. */
@@ -37,17 +38,18 @@ export class FakeCall implements IncomingCall {
   // These are properties, since a handler may destructure its call.
   readonly bytes: () => Promise<Uint8Array> = () => (this.#whole ??= readWhole(this));
   readonly text: () => Promise<string> = async () => Buffer.from(await this.bytes()).toString();
+  readonly json: JsonCall['json'] = async () => JSON.parse(await this.text());
   readonly send: (body: Body) => Promise<void> = async (body) => {
     this.signal.throwIfAborted();
     this.sent.push(contentOf(body));
   };
 
-  async *[Symbol.asyncIterator](): AsyncIterator<Content> {
+  async *[Symbol.asyncIterator](): AsyncIterator<WithJson<Content>> {
     for (let part = this.#unread.shift(); part; part = this.#unread.shift()) yield part;
   }
 
   /** Runs a handler, and returns its whole reply with the type of the first part. Rejects with what the handler throws. */
-  async run(handler: CallHandler): Promise<Content> {
+  async run(handler: JsonCallHandler): Promise<WithJson<Content>> {
     const answer = (await handler(this)) ?? undefined;
     if (isAsyncIterable(answer)) for await (const part of answer) await this.send(part);
     else if (answer !== undefined) await this.send(answer);
@@ -58,7 +60,7 @@ export class FakeCall implements IncomingCall {
 
 /** Keeps in memory what a queue would store, within the same limits. */
 class FakeStore implements StepStore {
-  readonly steps = new Map<string, Content>();
+  readonly steps = new Map<string, WithJson<Content>>();
   readonly sleeps = new Map<string, number>();
   readonly reports: string[] = [];
 
@@ -67,12 +69,12 @@ class FakeStore implements StepStore {
     this.reports.push(text);
   }
 
-  async find(name: string): Promise<Content | undefined> {
+  async find(name: string): Promise<WithJson<Content> | undefined> {
     if (name.length < 1 || name.length > 256) throw new UnibusError('invalid-params', 'The name of a step has 1 to 256 characters');
     return this.steps.get(name);
   }
 
-  async store(name: string, value: Body): Promise<Content> {
+  async store(name: string, value: Body): Promise<WithJson<Content>> {
     if (this.steps.size >= MOST_STEPS) throw new CallError('too-many-steps', `A job has at most ${MOST_STEPS} steps`);
     const stored = this.steps.get(name) ?? limited(value);
     this.steps.set(name, stored);
@@ -103,6 +105,7 @@ export class FakeJob implements QueueJob {
   readonly headers: Readonly<Record<string, string>>;
   /** The texts that the handler has given to `progress`. */
   readonly reports: readonly string[] = this.#store.reports;
+  readonly json: QueueJob['json'] = () => JSON.parse(this.text);
   readonly progress: QueueJob['progress'] = (text) => stepsOf(this.#store, this.#abort).progress(text);
   readonly step: QueueJob['step'] = (name, work) => stepsOf(this.#store, this.#abort).step(name, work);
   readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#abort).sleep(name, durationMs);
@@ -156,7 +159,7 @@ export class FakeJob implements QueueJob {
    * Runs a handler, and returns its result. Rejects with what the handler throws, or as `abandoned` if it gives up.
    * After a sleep, it runs the handler again at once.
    */
-  async run(handler: QueueJobHandler): Promise<Content> {
+  async run(handler: QueueJobHandler): Promise<WithJson<Content>> {
     const { signal } = this;
     try {
       signal.throwIfAborted();
@@ -172,7 +175,7 @@ export class FakeJob implements QueueJob {
   }
 }
 
-function limited(body: Body): Content {
+function limited(body: Body): WithJson<Content> {
   const content = contentOf(body);
   if (content.data.length > MOST_BYTES) throw new CallError('too-large', `The value has more than ${MOST_BYTES} bytes`);
   return content;
@@ -182,6 +185,6 @@ function inLowerCase(headers: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).map(([key, value]) => [key.toLowerCase(), value]));
 }
 
-function contentOf(body: Body): Content {
+function contentOf(body: Body): WithJson<Content> {
   return decode({ type: typeof body === 'string' ? 'text/plain' : BYTES, ...encodeBody(body) });
 }

@@ -1,0 +1,25 @@
+/** Received content that can also be read as JSON. */
+export type WithJson<T> = T & {
+  /** Parses the text, whatever its media type, or throws a `SyntaxError`. Nothing checks that the value is a `V`. */
+  json<V = unknown>(): V;
+};
+
+export const JSON_TYPE = 'application/json';
+
+/** Makes a body of a value, as `JSON.stringify` writes it. Throws a `TypeError` for `undefined`, `NaN`, a `Map` and a `Set`. */
+export function json(value: unknown): { type: string; text: string } {
+  const text: string | undefined = JSON.stringify(value, refuseLoss);
+  if (text === undefined) throw new TypeError(`JSON has no ${typeof value}: give another value, such as null`);
+  return { type: JSON_TYPE, text };
+}
+
+function refuseLoss(_key: string, value: unknown): unknown {
+  if (typeof value === 'number' && !Number.isFinite(value)) throw new TypeError(`JSON has no ${value}: convert it`);
+  if (value instanceof Map || value instanceof Set) throw new TypeError(`JSON has no ${value.constructor.name}: convert it`);
+  return value;
+}
+
+/** Adds `json`, which is not enumerable, so that content can still be compared, cloned and posted to a thread. */
+export function withJson<T extends { readonly text: string }>(content: T): WithJson<T> {
+  return Object.defineProperty(content, 'json', { value: () => JSON.parse(content.text), writable: true }) as WithJson<T>;
+}

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { type CallHandler, type Content, json } from 'unibus';
+import { FakeCall, FakeJob } from 'unibus/testing';
+import { next, sharedRoom, test } from './fixture.js';
+
+const value = { snake_case: [1, null, 'ü\ud800'], camelCase: { type: 'a', text: 'b', sent_at: 'now' } };
+
+test('a JSON value stays the same in messages, calls, parts, jobs and results', async () => {
+  const [worker, caller] = await sharedRoom('json.all', { queue: true });
+  await using messages = await worker.subscribe();
+  await using _whole = await worker.serve('whole', async (call) => json(await call.json()));
+  await using _parts = await worker.serve('parts', async function* (call) {
+    for await (const part of call) yield json(part.json());
+  });
+  await using _jobs = await worker.work('job', (job) => json(job.json()));
+
+  await caller.publish(json(value));
+  const job = await caller.submit('job', json(value));
+  await using parts = caller.stream('parts', json(value));
+  for (const content of [await next(messages), await caller.request('whole', json(value)), await next(parts), await job.result()]) {
+    assert.deepEqual([content.type, content.json()], ['application/json', value]);
+    assert.equal(structuredClone(content).text, content.text);
+  }
+});
+
+test('what is no JSON is refused, and the fakes read JSON', async () => {
+  for (const bad of [undefined, () => 1, [Number.NaN], { a: new Map() }, 1n]) assert.throws(() => json(bad), TypeError);
+  assert.throws(() => new FakeJob('{').json(), SyntaxError);
+  assert.equal((await new FakeJob(json(null)).run((job) => json(job.json()))).json(), null);
+  assert.equal(await new FakeCall(['1', Uint8Array.of(50)]).json(), 12);
+});
+
+test('content and handlers that know nothing of JSON still fit', async () => {
+  const content: Content = { type: 'text/plain', text: '1', data: Uint8Array.of(49) };
+  const handler: CallHandler = () => content;
+  assert.equal((await new FakeCall().run(handler)).json(), 1);
+});
