@@ -8,7 +8,7 @@ import java.util.OptionalInt;
 
 /** A call or job as an {@link OperationHook} sees it. Only the library implements it. */
 public interface BusOperation {
-    /** What this client does in an operation. */
+    /** The role of this client in an operation. */
     enum OperationKind {
         /** It makes a call, until the whole reply has arrived. */
         CALL,

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntPredicate;
 
 /**
- * What a client applies to the calls and jobs of all its rooms.
+ * The options that a client applies to the calls and jobs of all its rooms.
  *
  * @param callsWait whether a call waits for a worker unless its request says otherwise
  */
