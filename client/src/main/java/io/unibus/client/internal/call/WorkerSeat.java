@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a line of waiting calls has at one worker: its running calls and its tickets. A worker that takes no tickets, as those of
+ * The running calls and the tickets that a line of waiting calls has at one worker. A worker that takes no tickets, as those of
  * 0.2.0, is tried again with backoff. Guarded by the {@code CallLock}.
  */
 final class WorkerSeat {
