@@ -14,6 +14,13 @@ install_command() {
     mkdir -p "$1/bin" "$1/lib/unibus/bin" "$1/lib/unibus/lib" "$2/man1" "$1/share/bash-completion/completions"
     install -m 755 "$here/bin/unibus" "$1/lib/unibus/bin"
     install -m 644 "$here/lib/unibus.jar" "$1/lib/unibus/lib"
+    rm -rf "$1/lib/unibus/runtime" "$1"/lib/unibus/lib/*.aot
+    if [ -d "$here/runtime" ]; then
+        cp -R "$here/runtime" "$1/lib/unibus"
+        chmod -R u+w,go+rX "$1/lib/unibus/runtime"
+        find "$here/lib" -name '*.aot' -exec install -m 644 {} "$1/lib/unibus/lib" \;
+        touch -r "$here/lib/unibus.jar" "$1/lib/unibus/lib/unibus.jar" # Java compares this time with that in its cache
+    fi
     install -m 644 "$here"/man/man1/* "$2/man1"
     install -m 644 "$here/share/bash-completion/completions/unibus" "$1/share/bash-completion/completions"
     ln -sfn "$1/lib/unibus/bin/unibus" "$1/bin/unibus"

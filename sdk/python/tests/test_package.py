@@ -1,14 +1,10 @@
 import asyncio
 import re
-import subprocess
-import sys
-import tarfile
 import textwrap
-import zipfile
 from datetime import datetime, timezone
 
 from tests import ROOT
-from tests.harness import HOME, BusTest, Test, asynchronous, next_line, program
+from tests.harness import BusTest, Test, asynchronous, next_line, program
 from unibus import _wire
 
 
@@ -38,18 +34,8 @@ class PackageTest(Test):
         for block in blocks:
             self.assertTrue(block in examples or textwrap.indent(block, " " * 8) in examples, block)
 
-    def test_wheel_of_the_source_archive_can_be_imported(self) -> None:
-        def python(code: str, *path: object) -> str:
-            command = [sys.executable, "-I", "-c", f"import sys; sys.path[:0] = sys.argv[1:]; {code}", *map(str, path)]
-            return subprocess.check_output(command, cwd=HOME, text=True).strip()
-
-        with tarfile.open(HOME / python("import backend; print(backend.build_sdist('.'))", ROOT / "packaging")) as archive:
-            archive.extraction_filter = lambda member, _: member
-            archive.extractall(HOME / "source")
-        wheel = HOME / python("import backend; print(backend.build_wheel('.'))", *HOME.glob("source/*/packaging"))
-        with zipfile.ZipFile(wheel) as contents:
-            self.assertIn("unibus/py.typed", contents.namelist())
-        version = python("import unibus, importlib.metadata as m; print(m.version('unibus'))", wheel)
+    def test_version_is_that_of_the_build(self) -> None:
+        (version,) = re.findall(r'(?m)^version = "(.*)"', (ROOT / "pyproject.toml").read_text())
         self.assertIn(f"<version>{version}</version>", (ROOT / "../../pom.xml").read_text().split("<packaging>")[0])
 
     def test_any_time_of_a_sender_can_be_read(self) -> None:

@@ -1,5 +1,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import type { Readable } from 'node:stream';
+import { fileURLToPath } from 'node:url';
 import { GatewayError } from './errors.js';
 import { deferred, ignore, settled } from './waiting.js';
 
@@ -16,6 +18,14 @@ export interface Launch {
   log(line: string): void;
 }
 
+/** Returns the command of the bundled package in place of the plain name `unibus`, and any other name or path as it is. */
+export function locate(executable: string): string {
+  const here: string | undefined = import.meta.url; // a bundler that writes CommonJS leaves none
+  if (executable !== 'unibus' || !here?.startsWith('file:')) return executable;
+  const bundled = fileURLToPath(new URL('../bundle/bin/unibus', here));
+  return existsSync(bundled) ? bundled : executable;
+}
+
 /** The child process, as lines in and out. It ends with its input, and so with this program, however that ends. */
 export class GatewayProcess {
   readonly #child: ChildProcessWithoutNullStreams;
@@ -24,7 +34,7 @@ export class GatewayProcess {
 
   constructor({ executable, args, env, log }: Launch, onLine: (line: string) => void) {
     // Detached, so that Ctrl-C reaches only the program, which may still want the bus while it shuts down.
-    const child = spawn(executable, ['gateway', '--stdio', ...args], { env, detached: true });
+    const child = spawn(locate(executable), ['gateway', '--stdio', ...args], { env, detached: true });
     this.#child = child;
     child.on('error', (cause) => this.#ended.resolve(missing(executable, cause)));
     if (child.pid === undefined) return;

@@ -21,6 +21,7 @@ _EXIT_SECONDS = 15.0  # the gateway promises 10
 _LAST_WORDS_SECONDS = 0.2
 _BATCH_LINES = 32  # the gateway works on these while the program makes more
 _STDOUT, _STDERR = 1, 2
+_BUNDLED = os.path.abspath(os.path.join(__file__, "../../unibus_bundle/bin/unibus"))
 
 _inputs: set[io.FileIO] = set()
 
@@ -35,6 +36,11 @@ def _disown_inputs() -> None:
 
 
 os.register_at_fork(after_in_child=_disown_inputs)
+
+
+def locate(executable: str) -> str:
+    """Returns the command of the bundled wheel in place of the plain name ``unibus``, and any other name or path as it is."""
+    return _BUNDLED if executable == "unibus" and os.path.exists(_BUNDLED) else executable
 
 
 class GatewayProcess(asyncio.SubprocessProtocol):
@@ -54,6 +60,7 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         self._ended = asyncio.Event()
 
     async def start(self, command: Sequence[str]) -> None:
+        command = [locate(command[0]), *command[1:]]
         theirs, ours = os.pipe()
         pipe = io.FileIO(ours, "w")
         _inputs.difference_update([old for old in list(_inputs) if old.closed])
@@ -67,8 +74,8 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         except OSError as error:
             raise GatewayError(
                 "gateway-missing",
-                f"cannot run {command[0]!r}: {error.strerror}. This package needs the command `unibus`: install its tarball or Debian "
-                "package (docs/install.md), or use bin/unibus of a checkout. Put it on the PATH, or give connect(executable=...) its path",
+                f"cannot run {command[0]!r}: {error.strerror}. This package needs the command `unibus`: install the bundled wheel, "
+                "which contains it, or another package (docs/install.md). Put it on the PATH, or give connect(executable=...) its path",
             ) from None
         finally:
             os.close(theirs)

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { UnibusError } from '../errors.js';
+import { locate } from '../process.js';
 import { type Deferred, deferred, ignore, settled } from '../waiting.js';
 
 /** In a checkout, the first start builds the jar. */
@@ -32,7 +33,7 @@ class SharedNode {
   #failure: UnibusError | undefined;
 
   constructor(executable: string) {
-    const child = spawn(executable, ['test-node'], { detached: true });
+    const child = spawn(locate(executable), ['test-node'], { detached: true });
     this.#child = child;
     this.#ready = this.#answer();
     this.#ready.catch(() => this.#stop('The test node did not start'));

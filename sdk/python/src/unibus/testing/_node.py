@@ -13,7 +13,7 @@ import threading
 from typing import cast
 
 from .._errors import UnibusError
-from .._process import _inputs
+from .._process import _inputs, locate
 
 _ANSWER_SECONDS = 300  # in a checkout, the first start builds the jar
 _EXIT_SECONDS = 20
@@ -27,7 +27,7 @@ def ask(executable: str, request: str) -> str:
     key = os.getpid(), executable
     with _lock:
         if key not in _nodes or not _nodes[key].is_running():
-            _nodes[key] = _Node(executable)
+            _nodes[key] = _Node(locate(executable))
         return _nodes[key].ask(request)
 
 

@@ -55,6 +55,22 @@ final class LauncherIT {
         }
     }
 
+    @Test
+    void aBundleUsesItsOwnJavaAndOnlyTheCacheOfItsJar() throws IOException {
+        Files.move(directory.resolve("jdk"), directory.resolve("runtime"));
+        Path launcher = Files.createDirectory(directory.resolve("bin")).resolve("unibus");
+        Files.copy(Unibus.root().resolve("bin/unibus"), launcher);
+        String sum = output("cksum", jar.toString()).split(" ", -1)[0];
+        Path cache = Files.writeString(jar.resolveSibling("unibus-" + sum + ".aot"), "cache");
+        String[] command = {"env", "UNIBUS_JAR=", "sh", launcher.toString(), "version"};
+
+        assertThat(output(command)).contains("-XX:AOTCache=" + cache);
+        assertThat(Files.getLastModifiedTime(jar)).hasToString("2020-01-01T00:00:00Z");
+
+        Files.writeString(jar, "another build");
+        assertThat(output(command)).contains("-jar " + jar).doesNotContain("AOTCache");
+    }
+
     private String checksumOfPath(Path file) throws IOException {
         return output("sh", "-c", "readlink -f \"$0\" | cksum | cut -d ' ' -f 1", file.toString())
                 .strip();

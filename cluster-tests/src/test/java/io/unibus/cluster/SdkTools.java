@@ -37,6 +37,14 @@ final class SdkTools {
                 "there is no python3 of version 3.10 or newer");
     }
 
+    /** Returns a program of the versions that {@code .ci/run} installs, or skips the test. */
+    static Path pinned(String name) {
+        Path program = Path.of(System.getenv().getOrDefault("MCP_TEST_TOOLS", "."), "bin", name)
+                .toAbsolutePath();
+        assumeTrue(Files.isExecutable(program), "this test needs " + name + " in $MCP_TEST_TOOLS/bin");
+        return program;
+    }
+
     /** Installs the compiler of the TypeScript library, once for each package.json, or skips the test. */
     void installTypeScriptTools() throws IOException, InterruptedException {
         assumeTrue(

@@ -1,7 +1,6 @@
 package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,17 +21,19 @@ final class TestingBotsIT {
     private final SdkTools tools = new SdkTools(scenario);
 
     @Test
-    void pytestFindsTheFixtureInTheWheel(@TempDir Path project) throws IOException {
-        tools.assumePython();
-        Path pytest = Path.of(System.getenv().getOrDefault("MCP_TEST_TOOLS", "."), "bin", "pytest")
-                .toAbsolutePath();
-        assumeTrue(Files.isExecutable(pytest), "this test needs pytest in $MCP_TEST_TOOLS/bin");
-        String build = "import backend, sys; print(backend.build_wheel(sys.argv[1]))";
-        String wheel =
-                tools.run(SdkTools.PYTHON.resolve("packaging"), "python3", "-B", "-c", build, project.toString());
+    void pytestFindsTheFixtureInTheWheel(@TempDir Path project, @TempDir Path build) throws IOException {
+        Path pytest = SdkTools.pinned("pytest");
+        String installFromSourceArchive = """
+                cp -R "$1/pyproject.toml" "$1/README.md" "$1/LICENSE" "$1/src" .
+                "$0" -c 'from setuptools import build_meta; build_meta.build_sdist("dist")'
+                "$0" -m pip install --no-index --no-build-isolation --no-cache-dir --target site dist/*.tar.gz
+                """;
+        String python = SdkTools.pinned("python").toString();
+        tools.run(build, "sh", "-ec", installFromSourceArchive, python, SdkTools.PYTHON.toString());
+        assertThat(build.resolve("site/unibus/py.typed")).exists();
         writeExamples("python", project.resolve("bot.py"), project.resolve("test_bot.py"));
 
-        assertThat(tools.run(project, "env", "PYTHONPATH=" + project.resolve(wheel.strip()), pytest.toString()))
+        assertThat(tools.run(project, "env", "PYTHONPATH=" + build.resolve("site"), pytest.toString()))
                 .contains(" 3 passed in ");
     }
 

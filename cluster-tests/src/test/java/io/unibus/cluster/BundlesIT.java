@@ -1,0 +1,107 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Builds the packages that contain a Java runtime, installs them, and uses them where no other Java can be found. */
+@Tag("long")
+final class BundlesIT {
+    private static final int FIRST_JDK_WITH_CACHE = 25;
+    private static final String PYTHON_BOT = """
+            import asyncio, unibus.testing
+            async def answer(call):
+                return "pong"
+            async def main():
+                with unibus.testing.TestBus() as bus:
+                    async with bus.room("chat", "bot") as (room,), room.serve("ask", answer):
+                        print((await room.request("ask", "ping")).text)
+            asyncio.run(main())
+            """;
+    private static final String JAVASCRIPT_WITHOUT_PROFILE = """
+            import { connect } from 'unibus';
+            await connect().catch((error) => console.log(error.code));
+            """;
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    private final SdkTools tools = new SdkTools(scenario);
+
+    @Test
+    void pipAndNpmInstallAllThatABotNeeds(@TempDir Path directory) throws IOException, InterruptedException {
+        Path project = Files.createDirectory(directory.resolve("my project"));
+        Path jdk = newestJdk();
+        buildBundles(jdk, project);
+        Files.writeString(project.resolve("bot.py"), PYTHON_BOT);
+        Files.writeString(project.resolve("bot.mjs"), JAVASCRIPT_WITHOUT_PROFILE);
+
+        withoutJava(project, "python -m pip install --no-index --find-links . --target site unibus");
+        withoutJava(project, "npm install --offline --no-audit --prefix . ./unibus-*.tgz");
+
+        assertThat(withoutJava(project, "python bot.py")).contains("pong");
+        assertThat(withoutJava(project, "node bot.mjs")).contains("no-identity");
+        assertThat(project.resolve("node_modules/unibus/bundle/runtime/legal/java.sql"))
+                .isNotEmptyDirectory();
+        String source = featureOf(jdk) >= FIRST_JDK_WITH_CACHE ? "shared objects file" : "file:";
+        for (String command : new String[] {"site/bin/unibus", "node_modules/.bin/unibus"}) {
+            assertThat(withoutJava(
+                            project, "UNIBUS_JAVA_OPTS=-Xlog:class+load " + command + " version | grep cli.Main"))
+                    .contains("Main source: " + source);
+        }
+    }
+
+    private void buildBundles(Path jdk, Path project) throws IOException, InterruptedException {
+        tools.installTypeScriptTools();
+        tools.buildTypeScriptInto(project.resolve("package"));
+        tools.run(project, "tar", "-czf", "small.tgz", "package");
+        tools.run(
+                project,
+                SdkTools.pinned("python").toString(),
+                "-B",
+                Unibus.root().resolve("packaging/src/bundle/bundle.py").toString(),
+                jdk.toString(),
+                BuiltPackages.tarball().toString(),
+                "small.tgz",
+                ".");
+    }
+
+    /** Runs a script. A launcher without a runtime of its own would fail, since {@code JAVA_HOME} has no Java. */
+    private String withoutJava(Path project, String script) {
+        return tools.run(
+                project,
+                "env",
+                "-i",
+                "PATH=" + SdkTools.pinned("python").getParent() + ":/usr/bin:/bin",
+                "HOME=" + project,
+                "JAVA_HOME=" + project,
+                "PYTHONPATH=" + project.resolve("site"),
+                "sh",
+                "-c",
+                script);
+    }
+
+    private Path newestJdk() throws IOException {
+        Path own = Path.of(System.getProperty("java.home"));
+        assumeTrue(Files.isExecutable(own.resolve("bin/jlink")), "this test needs jlink");
+        try (Stream<Path> homes = Files.list(own.resolve(".."))) {
+            return homes.filter(home -> Files.isExecutable(home.resolve("bin/jlink")))
+                    .max(Comparator.comparingInt(this::featureOf))
+                    .orElse(own);
+        }
+    }
+
+    private int featureOf(Path jdk) {
+        return Runtime.Version.parse(tools.run(jdk, "bin/jlink", "--version").strip())
+                .feature();
+    }
+}

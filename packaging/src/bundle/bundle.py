@@ -1,0 +1,163 @@
+"""Writes the small wheel, and the bundles: a tarball, a wheel and an npm package that contain the jar and a Java runtime."""
+
+import argparse
+import json
+import os
+import platform
+import shutil
+import subprocess
+import sys
+import tarfile
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from platform_tag import platform_tag
+
+_HERE = Path(__file__).resolve().parent
+_PYTHON_SOURCE = _HERE.parents[2] / "sdk/python"
+_JAR_TIME = 1577836800  # as in bin/unibus
+_MODULES = [
+    "java.logging",
+    "java.naming",
+    "java.net.http",
+    "java.sql",
+    "jdk.charsets",
+    "jdk.crypto.ec",
+    "jdk.httpserver",
+    "jdk.management",
+    "jdk.net",
+    "jdk.security.auth",
+    "jdk.unsupported",
+]
+_COMMAND_FILES = ["bin/unibus", "lib", "runtime", "LICENSE", "NOTICE"]
+_SYSTEM = platform.system().lower()
+_NPM_CPU = {"x86_64": "x64", "aarch64": "arm64"}.get(platform.machine(), platform.machine())
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("jdk", type=Path, help="the home of the JDK from which the runtime is made")
+    parser.add_argument("tarball", type=Path, help="the small tarball")
+    parser.add_argument("npm", type=Path, help="the small npm package")
+    parser.add_argument("output", type=Path, help="an existing directory")
+    args = parser.parse_args()
+    os.umask(0o022)
+    with tempfile.TemporaryDirectory() as directory, ThreadPoolExecutor() as pool:
+        work = Path(directory)
+        _build_wheel(_copy_python_source(work / "small"), args.output)
+        home = _unpack(args.tarball, work / "tarball")
+        _link_runtime(args.jdk, work / "runtime")
+        _record_cache(home, work / "runtime")
+        shutil.copytree(work / "runtime", home / "runtime")  # resolves the links among its licences, which npm would drop
+        for packing in [
+            pool.submit(_pack, home, args.output / f"{home.name}-{_SYSTEM}-{platform.machine()}.tar.gz"),
+            pool.submit(_bundle_wheel, home, _copy_python_source(work / "wheel"), args.output),
+            pool.submit(_bundle_npm, home, _unpack(args.npm, work / "npm"), args.output),
+        ]:
+            packing.result()
+
+
+def _link_runtime(jdk: Path, runtime: Path) -> None:
+    _run(jdk / "bin/jlink", "--add-modules", ",".join(_MODULES), "--no-header-files", "--no-man-pages", "--output", runtime)
+    shutil.copy(jdk / "release", runtime / "legal/release")  # names the vendor and the sources
+    if (jdk / "NOTICE").exists():
+        shutil.copy(jdk / "NOTICE", runtime / "legal")
+
+
+def _record_cache(home: Path, runtime: Path) -> None:
+    """Lets the launcher record the ahead-of-time cache, and names it after the jar's checksum."""
+    jar = home / "lib/unibus.jar"
+    os.utime(jar, (_JAR_TIME, _JAR_TIME))
+    _run("env", "-i", f"PATH={os.environ['PATH']}", f"JAVA_HOME={runtime}", home / "bin/unibus", "version")
+    caches = list(jar.parent.glob("*.aot"))
+    if not caches:
+        print("dist: the bundles start slowly, since only a JDK of version 25 or newer has an ahead-of-time cache", file=sys.stderr)
+        _run(runtime / "bin/java", "-Xshare:dump", "-Xlog:disable")
+    elif caches[0].stat().st_size == 0:
+        sys.exit(f"dist: Java recorded no ahead-of-time cache:\n{(jar.parent / 'training.log').read_text()}")
+    else:
+        caches[0].rename(jar.with_name(f"unibus-{subprocess.check_output(['cksum', jar], text=True).split()[0]}.aot"))
+    for file in list(jar.parent.iterdir()):
+        if file.suffix not in (".jar", ".aot"):
+            file.unlink()
+
+
+def _copy_python_source(project: Path) -> Path:
+    _copy(_PYTHON_SOURCE, ["pyproject.toml", "README.md", "LICENSE", "src/unibus"], project)
+    return project
+
+
+def _bundle_wheel(home: Path, project: Path, output: Path) -> None:
+    package = project / "src/unibus_bundle"
+    _copy(home, _COMMAND_FILES, package)
+    shutil.copy(_HERE / "command.py", package / "__init__.py")
+    shutil.copy(home / "NOTICE", project)
+    with (project / "pyproject.toml").open("a") as settings:
+        settings.write('\n[project.scripts]\nunibus = "unibus_bundle:main"\n')
+    (project / "MANIFEST.in").write_text("graft src/unibus_bundle\n")
+    (project / "setup.cfg").write_text(f"[bdist_wheel]\nplat_name = {platform_tag(home / 'runtime', home / 'lib/unibus.jar')}\n")
+    _build_wheel(project, output)
+
+
+def _build_wheel(project: Path, output: Path) -> None:
+    """Builds with the first Python that has the backend. If there is none, pip fetches it."""
+    pythons = [sys.executable, *filter(None, (shutil.which("python3", path=directory) for directory in os.get_exec_path()))]
+    ready = next(filter(_has_backend, pythons), None)
+    offline = ["--no-build-isolation", "--no-index"] if ready else []
+    _run(ready or sys.executable, "-m", "pip", "wheel", "--quiet", "--no-deps", "--no-cache-dir", *offline, "--wheel-dir", output, project)
+
+
+def _has_backend(python: str) -> bool:
+    probe = "import pip, importlib.metadata as m; print(*m.entry_points(group='distutils.commands').names)"
+    commands = subprocess.run([python, "-c", probe], capture_output=True, text=True, check=False).stdout.split()
+    return "bdist_wheel" in commands and "editable_wheel" in commands  # the second came with setuptools 64
+
+
+def _bundle_npm(home: Path, package: Path, output: Path) -> None:
+    _copy(home, _COMMAND_FILES, package / "bundle")
+    manifest = json.loads((package / "package.json").read_text())
+    del manifest["scripts"], manifest["devDependencies"]
+    manifest["files"].append("bundle")
+    manifest.update(bin={"unibus": "bundle/bin/unibus"}, os=[_SYSTEM], cpu=[_NPM_CPU], license="SEE LICENSE IN bundle/NOTICE")
+    if _SYSTEM == "linux":
+        manifest["libc"] = ["glibc" if platform.libc_ver()[0] == "glibc" else "musl"]
+    (package / "package.json").write_text(json.dumps(manifest, indent=2) + "\n")
+    _pack(package, output / f"{home.name}-{_SYSTEM}-{_NPM_CPU}.tgz")
+
+
+def _copy(source: Path, names: list[str], target: Path) -> None:
+    for name in names:
+        (target / name).parent.mkdir(parents=True, exist_ok=True)
+        if (source / name).is_dir():
+            shutil.copytree(source / name, target / name)
+        else:
+            shutil.copy2(source / name, target / name)
+
+
+def _unpack(archive: Path, directory: Path) -> Path:
+    """Returns the archive's top directory."""
+    directory.mkdir()
+    _run("tar", "-xzf", archive, "--no-same-owner", "-C", directory)
+    (top,) = directory.iterdir()
+    return top
+
+
+def _pack(top: Path, archive: Path) -> None:
+    def owned_by_root(entry: tarfile.TarInfo) -> tarfile.TarInfo:
+        entry.uid = entry.gid = 0
+        entry.uname = entry.gname = ""
+        entry.mode |= 0o644
+        return entry
+
+    with tarfile.open(archive, "w:gz", compresslevel=6) as tar:
+        tar.add(top, top.name, filter=owned_by_root)
+
+
+def _run(*command: str | Path) -> None:
+    if subprocess.call(command, stdin=subprocess.DEVNULL) != 0:
+        sys.exit(f"dist: this command failed: {' '.join(map(str, command))}")
+
+
+if __name__ == "__main__":
+    main()
