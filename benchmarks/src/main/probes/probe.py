@@ -30,7 +30,8 @@ async def main() -> None:
     sys.stdin.readline()
     async with unibus.connect() as bus:
         room = await bus.room(sys.argv[1])
-        await room.publish("hi")
+        await room.request("echo", BODY)
+        print("answered", flush=True)
         while line := await asyncio.to_thread(sys.stdin.readline):
             await take_turn(room, *map(int, line.split()))
 

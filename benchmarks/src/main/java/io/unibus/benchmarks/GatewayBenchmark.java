@@ -1,5 +1,10 @@
 package io.unibus.benchmarks;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.OptionalDouble;
+import java.util.Optional;
 import io.unibus.benchmarks.CallBenchmark.Requests;
 import io.unibus.benchmarks.CallBenchmark.Turn;
 import io.unibus.client.BusRoom;
@@ -19,24 +24,21 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
 /**
- * Measures the libraries for Python and TypeScript in turns with the Java library, all calling one worker in Java.
+ * Measures the libraries for Python and TypeScript in turns with a release and the Java library, all calling one worker in Java.
  *
- * <p>A probe in {@code src/main/probes} says when it has loaded. At the next line it connects and publishes a message.
+ * <p>A probe in {@code src/main/probes} says when it has loaded. At the next line it connects, makes a call, and says so.
  * For each line {@code IN_FLIGHT MILLIS} after that it makes calls, and answers with the figures of a {@link Turn}.
  */
 final class GatewayBenchmark {
     private static final String JAVA = "the Java library";
+    private static final String RELEASE = "the release";
     private static final int BYTES = 1_024;
     private static final int IN_FLIGHT = 64;
     private static final int TURNS = 3;
 
-    /** On two busy cores, Java compiles a gateway's code for half a minute. */
-    private static final int WARM_UPS = 4;
-
     private final BenchmarkRun run;
     private final Duration turn;
     private final Duration warmUp;
-    private final Semaphore arrived = new Semaphore(0);
 
     private enum Library {
         PYTHON("Python", "python3", "probe.py"),
@@ -55,7 +57,7 @@ final class GatewayBenchmark {
 
     GatewayBenchmark(BenchmarkRun run) {
         this.run = run;
-        this.turn = Duration.ofSeconds(run.options().seconds()).dividedBy(4L * TURNS);
+        this.turn = Duration.ofSeconds(run.options().seconds()).dividedBy(3L * TURNS);
         this.warmUp = Duration.ofSeconds(run.options().warmUp());
     }
 
@@ -64,18 +66,24 @@ final class GatewayBenchmark {
                 CallPeers peers = new CallPeers(node.url(), node.url())) {
             Path profile = invite("caller", node.url(), peers.caller);
             String room = peers.caller.id().value();
-            peers.worker.subscribe(message -> arrived.release());
+GatewayBuild own = GatewayBuild.current(run, profile);
+Optional<GatewayBuild> release = GatewayBuild.release(run, invite("release", node.url(), peers.caller));
             peers.worker.serve(
                     ServiceOffer.named("echo").concurrency(IN_FLIGHT),
                     call -> call.reply(MessageType.BYTES, call.bytes()));
-            measureStarts(profile, room);
 
             CallRequest echo = CallRequest.to("echo").bytes(MessageType.BYTES, MessagePath.randomBytes(BYTES));
             Requests java = new Requests(() -> peers.caller.request(echo), () -> peers.caller.requestAsync(echo));
-            var unused = CallBenchmark.take(java, IN_FLIGHT, warmUp.multipliedBy(2));
+            var unused = CallBenchmark.take(java, IN_FLIGHT, warmUp);
             for (Library library : Library.values()) {
-                measureCalls(library, profile, room, java);
-            }
+                measureStarts(library, own, release, room);
+try (LineProcess probe = load(library, own, room);
+LineProcess released = release.isPresent() ? load(library, release.get(), room) : null;
+LineProcess nats = library == Library.TYPESCRIPT ? loadNats(own, peers) : null) {
+measureCalls(library, probe, warmUp(library, probe, released, nats), java);
+}
+}
+BurstBenchmark.measure(run, own, room);
             McpBenchmark.measure(run, room, invite("server", node.url(), peers.caller), profile);
         }
     }
@@ -88,73 +96,96 @@ final class GatewayBenchmark {
                 .file();
     }
 
-    private void measureStarts(Path profile, String room) throws Exception {
-        var unused = millisOfSend(profile, room); // the first start of a member writes its state
-        run.eachRound("starts", round -> {
-            double send = millisOfSend(profile, room);
-            for (Library library : Library.values()) {
-                try (LineProcess probe = load(library, profile, room)) {
-                    String what = library.label + ", from connect() until its message has arrived";
-                    run.report().compare(what, MeasureUnit.MILLIS, connect(probe), "unibus send", send);
-                    run.report().add("the gateway, after its start", MeasureUnit.MEBIBYTES, probe.memoryOfChild());
-                }
-            }
+    private LineProcess load(Library library, GatewayBuild build, String room) throws IOException {
+        return build.start(library.interpreter, run.probe(library.probe), room, build.tree().toString());
+    }
+
+    private @Nullable LineProcess loadNats(GatewayBuild build, CallPeers peers) throws Exception {
+        String prefix = System.getenv("NATS_JS_PREFIX");
+        if (prefix == null) {
+            run.say("nats.js is left out: it needs NATS_JS_PREFIX; see bin/bench --help");
+            return null;
+        }
+        peers.bareWorker
+                .createDispatcher(request -> peers.bareWorker.publish(request.getReplyTo(), request.getData()))
+                .subscribe("raw.echo");
+        peers.bareWorker.flush(MessagePath.LIMIT);
+        return build.start("node", run.probe("nats.mjs"), prefix, String.valueOf(peers.bareWorker.getConnectedUrl()));
+    }
+
+    private void measureStarts(Library library, GatewayBuild own, Optional<GatewayBuild> release, String room) throws Exception {
+        var unused = millisOfStart(library, own, room); // a first start writes the state and the launcher's cache
+        if (release.isPresent()) {
+            unused = millisOfStart(library, release.get(), room);
+        }
+        String what = library.label + ", from connect() to the first reply";
+        run.eachRound(what, round -> {
+            OptionalDouble before = release.isPresent() ? OptionalDouble.of(millisOfStart(library, release.get(), room)) : OptionalDouble.empty();
+            run.report().compare(what, MeasureUnit.MILLIS, millisOfStart(library, own, room), RELEASE, before);
         });
     }
 
-    private double millisOfSend(Path profile, String room) throws Exception {
-        String launcher = run.root().resolve("bin/unibus").toString();
-        long begin = System.nanoTime();
-        try (ChildProcess send = ChildProcess.start(LineProcess.command(run, profile, launcher, "send", room, "hi"))) {
-            double millis = millisUntilArrival(begin);
-            send.awaitSuccess();
-            return millis;
+    private double millisOfStart(Library library, GatewayBuild build, String room) throws Exception {
+        try (LineProcess probe = load(library, build, room)) {
+            return connect(probe);
         }
     }
 
-    private LineProcess load(Library library, Path profile, String room) throws IOException {
-        return LineProcess.start(run, profile, library.interpreter, run.probe(library.probe), room);
-    }
-
-    /** Lets a probe connect, and returns the milliseconds until its message has arrived. */
-    private double connect(LineProcess probe) throws Exception {
+    /** Lets a probe connect, and returns the milliseconds until it has its first reply. */
+    private static double connect(LineProcess probe) throws Exception {
         var unused = probe.read();
         long begin = System.nanoTime();
-        probe.write("connect");
-        return millisUntilArrival(begin);
-    }
-
-    private double millisUntilArrival(long begin) throws Exception {
-        CallBenchmark.acquire(arrived, 1);
+        unused = probe.ask("connect");
         return (System.nanoTime() - begin) / 1e6;
     }
 
-    private void measureCalls(Library library, Path profile, String room, Requests java) throws Exception {
-        try (LineProcess probe = load(library, profile, room)) {
-            var unused = connect(probe);
-            double cold = take(probe, 1, warmUp.dividedBy(2)).perSecond();
-            run.report().add(library.label + ", the first calls, 1 in flight", MeasureUnit.PER_SECOND, cold);
-            for (int i = 0; i < WARM_UPS; i++) {
-                var unusedTurn = take(probe, IN_FLIGHT, warmUp);
-            }
-            for (int inFlight : List.of(IN_FLIGHT, 1)) {
-                String what = library.label + ", calls of 1 KiB, " + inFlight + " in flight";
-                run.eachRound(what, round -> {
-                    List<Turn> own = new ArrayList<>();
-                    List<Turn> theirs = new ArrayList<>();
-                    for (int i = 0; i < TURNS; i++) {
-                        own.add(take(probe, inFlight, turn));
-                        theirs.add(CallBenchmark.take(java, inFlight, turn));
-                    }
-                    compare(what, MeasureUnit.PER_SECOND, own, theirs, Turn::perSecond);
-                    if (inFlight == 1) {
-                        compare(what + ", p50", MeasureUnit.MICROS, own, theirs, Turn::medianMicros);
-                        compare(what + ", p99", MeasureUnit.MICROS, own, theirs, Turn::p99Micros);
-                    }
-                });
-            }
-            run.report().add("the gateway, after the calls", MeasureUnit.MEBIBYTES, probe.memoryOfChild());
+    /** Measures the first calls, warms the probes up, and returns those that are baselines, by name. */
+    private Map<String, LineProcess> warmUp(Library library, LineProcess own, @Nullable LineProcess released, @Nullable LineProcess nats) throws Exception {
+        run.say(library.label + ", the first calls and the warm-up");
+        double first = firstRate(own);
+        OptionalDouble before = released == null ? OptionalDouble.empty() : OptionalDouble.of(firstRate(released));
+        run.report().compare(library.label + ", the first calls, 1 in flight", MeasureUnit.PER_SECOND, first, RELEASE, before);
+
+        Duration compiling = warmUp.multipliedBy(2);
+        Map<String, LineProcess> baselines = new LinkedHashMap<>();
+        var unused = take(own, IN_FLIGHT, compiling);
+        if (released != null) {
+            unused = take(released, IN_FLIGHT, compiling);
+            baselines.put(RELEASE, released);
         }
+        if (nats != null) {
+            var unusedRate = firstRate(nats);
+            baselines.put("nats.js, unencrypted", nats);
+        }
+        return baselines;
+    }
+
+    private double firstRate(LineProcess probe) throws Exception {
+        var unused = connect(probe);
+        return take(probe, 1, warmUp.dividedBy(2)).perSecond();
+    }
+
+    private void measureCalls(Library library, LineProcess probe, Map<String, LineProcess> baselines, Requests java) throws Exception {
+        for (int inFlight : List.of(IN_FLIGHT, 1)) {
+            String what = library.label + ", calls of 1 KiB, " + inFlight + " in flight";
+            run.eachRound(what, round -> {
+                List<Turn> own = new ArrayList<>();
+                Map<String, List<Turn>> others = new LinkedHashMap<>();
+                for (int i = 0; i < TURNS; i++) {
+                    own.add(take(probe, inFlight, turn));
+                    for (Map.Entry<String, LineProcess> other : baselines.entrySet()) {
+                        others.computeIfAbsent(other.getKey(), first -> new ArrayList<>()).add(take(other.getValue(), inFlight, turn));
+                    }
+                    others.computeIfAbsent(JAVA, first -> new ArrayList<>()).add(CallBenchmark.take(java, inFlight, turn));
+                }
+                compare(what, MeasureUnit.PER_SECOND, own, others, Turn::perSecond);
+                if (inFlight == 1) {
+                    compare(what + ", p50", MeasureUnit.MICROS, own, others, Turn::medianMicros);
+                    compare(what + ", p99", MeasureUnit.MICROS, own, others, Turn::p99Micros);
+                }
+            });
+        }
+        run.report().add("the gateway, after the calls", MeasureUnit.MEBIBYTES, probe.memoryOfChild());
     }
 
     private static Turn take(LineProcess probe, int inFlight, Duration time) throws IOException, InterruptedException {
@@ -162,7 +193,7 @@ final class GatewayBenchmark {
         return new Turn(Double.parseDouble(figures[0]), Double.parseDouble(figures[1]), Double.parseDouble(figures[2]));
     }
 
-    private void compare(String what, MeasureUnit unit, List<Turn> own, List<Turn> java, Function<Turn, Double> of) {
-        run.report().compare(what, unit, Turn.median(own, of), JAVA, Turn.median(java, of));
+    private void compare(String what, MeasureUnit unit, List<Turn> own, Map<String, List<Turn>> others, Function<Turn, Double> of) {
+        others.forEach((name, turns) -> run.report().compare(what, unit, Turn.median(own, of), name, Turn.median(turns, of)));
     }
 }
