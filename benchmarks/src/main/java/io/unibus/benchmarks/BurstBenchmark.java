@@ -1,8 +1,9 @@
 package io.unibus.benchmarks;
 
-import java.util.List;
-import java.util.ArrayList;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Measures how well waiting calls fill the slots of workers. All are Python programs with new gateways.
  *
@@ -28,7 +29,8 @@ final class BurstBenchmark implements AutoCloseable {
         }
     }
 
-    private List<LineProcess> start(GatewayBuild build, int count, String room, String role, int number) throws Exception {
+    private List<LineProcess> start(GatewayBuild build, int count, String room, String role, int number)
+            throws Exception {
         for (int i = 0; i < count; i++) {
             probes.add(build.start("python3", build.run().probe("burst.py"), room, role, String.valueOf(number)));
         }
@@ -39,7 +41,8 @@ final class BurstBenchmark implements AutoCloseable {
         return started;
     }
 
-    private static void compare(BenchmarkRun run, List<LineProcess> callers, List<LineProcess> workers, int calls) throws Exception {
+    private static void compare(BenchmarkRun run, List<LineProcess> callers, List<LineProcess> workers, int calls)
+            throws Exception {
         long begin = System.nanoTime();
         for (LineProcess caller : callers) {
             caller.write("call");
@@ -57,10 +60,12 @@ final class BurstBenchmark implements AutoCloseable {
             busySeconds += Double.parseDouble(figures[1]);
         }
         if (answered != calls || handled != calls) {
-            throw new IOException(calls + " waiting calls got " + answered + " right replies from " + handled + " runs of handlers");
+            throw new IOException(
+                    calls + " waiting calls got " + answered + " right replies from " + handled + " runs of handlers");
         }
         run.report().add("waiting calls that were answered, each once", MeasureUnit.COUNT, answered);
-        run.report().add("waiting calls, busy slots", MeasureUnit.PERCENT, 100 * busySeconds / (seconds * WORKERS * SLOTS));
+        run.report()
+                .add("waiting calls, busy slots", MeasureUnit.PERCENT, 100 * busySeconds / (seconds * WORKERS * SLOTS));
     }
 
     @Override

@@ -1,10 +1,5 @@
 package io.unibus.benchmarks;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.OptionalDouble;
-import java.util.Optional;
 import io.unibus.benchmarks.CallBenchmark.Requests;
 import io.unibus.benchmarks.CallBenchmark.Turn;
 import io.unibus.client.BusRoom;
@@ -19,9 +14,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.concurrent.Semaphore;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the libraries for Python and TypeScript in turns with a release and the Java library, all calling one worker in Java.
@@ -66,8 +65,8 @@ final class GatewayBenchmark {
                 CallPeers peers = new CallPeers(node.url(), node.url())) {
             Path profile = invite("caller", node.url(), peers.caller);
             String room = peers.caller.id().value();
-GatewayBuild own = GatewayBuild.current(run, profile);
-Optional<GatewayBuild> release = GatewayBuild.release(run, invite("release", node.url(), peers.caller));
+            GatewayBuild own = GatewayBuild.current(run, profile);
+            Optional<GatewayBuild> release = GatewayBuild.release(run, invite("release", node.url(), peers.caller));
             peers.worker.serve(
                     ServiceOffer.named("echo").concurrency(IN_FLIGHT),
                     call -> call.reply(MessageType.BYTES, call.bytes()));
@@ -77,13 +76,13 @@ Optional<GatewayBuild> release = GatewayBuild.release(run, invite("release", nod
             var unused = CallBenchmark.take(java, IN_FLIGHT, warmUp);
             for (Library library : Library.values()) {
                 measureStarts(library, own, release, room);
-try (LineProcess probe = load(library, own, room);
-LineProcess released = release.isPresent() ? load(library, release.get(), room) : null;
-LineProcess nats = library == Library.TYPESCRIPT ? loadNats(own, peers) : null) {
-measureCalls(library, probe, warmUp(library, probe, released, nats), java);
-}
-}
-BurstBenchmark.measure(run, own, room);
+                try (LineProcess probe = load(library, own, room);
+                        LineProcess released = release.isPresent() ? load(library, release.get(), room) : null;
+                        LineProcess nats = library == Library.TYPESCRIPT ? loadNats(own, peers) : null) {
+                    measureCalls(library, probe, warmUp(library, probe, released, nats), java);
+                }
+            }
+            BurstBenchmark.measure(run, own, room);
             McpBenchmark.measure(run, room, invite("server", node.url(), peers.caller), profile);
         }
     }
@@ -97,7 +96,11 @@ BurstBenchmark.measure(run, own, room);
     }
 
     private LineProcess load(Library library, GatewayBuild build, String room) throws IOException {
-        return build.start(library.interpreter, run.probe(library.probe), room, build.tree().toString());
+        return build.start(
+                library.interpreter,
+                run.probe(library.probe),
+                room,
+                build.tree().toString());
     }
 
     private @Nullable LineProcess loadNats(GatewayBuild build, CallPeers peers) throws Exception {
@@ -113,14 +116,17 @@ BurstBenchmark.measure(run, own, room);
         return build.start("node", run.probe("nats.mjs"), prefix, String.valueOf(peers.bareWorker.getConnectedUrl()));
     }
 
-    private void measureStarts(Library library, GatewayBuild own, Optional<GatewayBuild> release, String room) throws Exception {
+    private void measureStarts(Library library, GatewayBuild own, Optional<GatewayBuild> release, String room)
+            throws Exception {
         var unused = millisOfStart(library, own, room); // a first start writes the state and the launcher's cache
         if (release.isPresent()) {
             unused = millisOfStart(library, release.get(), room);
         }
         String what = library.label + ", from connect() to the first reply";
         run.eachRound(what, round -> {
-            OptionalDouble before = release.isPresent() ? OptionalDouble.of(millisOfStart(library, release.get(), room)) : OptionalDouble.empty();
+            OptionalDouble before = release.isPresent()
+                    ? OptionalDouble.of(millisOfStart(library, release.get(), room))
+                    : OptionalDouble.empty();
             run.report().compare(what, MeasureUnit.MILLIS, millisOfStart(library, own, room), RELEASE, before);
         });
     }
@@ -140,11 +146,19 @@ BurstBenchmark.measure(run, own, room);
     }
 
     /** Measures the first calls, warms the probes up, and returns those that are baselines, by name. */
-    private Map<String, LineProcess> warmUp(Library library, LineProcess own, @Nullable LineProcess released, @Nullable LineProcess nats) throws Exception {
+    private Map<String, LineProcess> warmUp(
+            Library library, LineProcess own, @Nullable LineProcess released, @Nullable LineProcess nats)
+            throws Exception {
         run.say(library.label + ", the first calls and the warm-up");
         double first = firstRate(own);
         OptionalDouble before = released == null ? OptionalDouble.empty() : OptionalDouble.of(firstRate(released));
-        run.report().compare(library.label + ", the first calls, 1 in flight", MeasureUnit.PER_SECOND, first, RELEASE, before);
+        run.report()
+                .compare(
+                        library.label + ", the first calls, 1 in flight",
+                        MeasureUnit.PER_SECOND,
+                        first,
+                        RELEASE,
+                        before);
 
         Duration compiling = warmUp.multipliedBy(2);
         Map<String, LineProcess> baselines = new LinkedHashMap<>();
@@ -165,7 +179,8 @@ BurstBenchmark.measure(run, own, room);
         return take(probe, 1, warmUp.dividedBy(2)).perSecond();
     }
 
-    private void measureCalls(Library library, LineProcess probe, Map<String, LineProcess> baselines, Requests java) throws Exception {
+    private void measureCalls(Library library, LineProcess probe, Map<String, LineProcess> baselines, Requests java)
+            throws Exception {
         for (int inFlight : List.of(IN_FLIGHT, 1)) {
             String what = library.label + ", calls of 1 KiB, " + inFlight + " in flight";
             run.eachRound(what, round -> {
@@ -174,9 +189,11 @@ BurstBenchmark.measure(run, own, room);
                 for (int i = 0; i < TURNS; i++) {
                     own.add(take(probe, inFlight, turn));
                     for (Map.Entry<String, LineProcess> other : baselines.entrySet()) {
-                        others.computeIfAbsent(other.getKey(), first -> new ArrayList<>()).add(take(other.getValue(), inFlight, turn));
+                        others.computeIfAbsent(other.getKey(), first -> new ArrayList<>())
+                                .add(take(other.getValue(), inFlight, turn));
                     }
-                    others.computeIfAbsent(JAVA, first -> new ArrayList<>()).add(CallBenchmark.take(java, inFlight, turn));
+                    others.computeIfAbsent(JAVA, first -> new ArrayList<>())
+                            .add(CallBenchmark.take(java, inFlight, turn));
                 }
                 compare(what, MeasureUnit.PER_SECOND, own, others, Turn::perSecond);
                 if (inFlight == 1) {
@@ -193,7 +210,9 @@ BurstBenchmark.measure(run, own, room);
         return new Turn(Double.parseDouble(figures[0]), Double.parseDouble(figures[1]), Double.parseDouble(figures[2]));
     }
 
-    private void compare(String what, MeasureUnit unit, List<Turn> own, Map<String, List<Turn>> others, Function<Turn, Double> of) {
-        others.forEach((name, turns) -> run.report().compare(what, unit, Turn.median(own, of), name, Turn.median(turns, of)));
+    private void compare(
+            String what, MeasureUnit unit, List<Turn> own, Map<String, List<Turn>> others, Function<Turn, Double> of) {
+        others.forEach(
+                (name, turns) -> run.report().compare(what, unit, Turn.median(own, of), name, Turn.median(turns, of)));
     }
 }

@@ -1,10 +1,11 @@
 package io.unibus.benchmarks;
 
-import java.time.Duration;
-import java.nio.file.Path;
-import java.util.Optional;
-import java.nio.file.Files;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * One version of the packages and their gateway, and the member as which its probes act.
  *
@@ -13,15 +14,18 @@ import java.io.IOException;
  */
 record GatewayBuild(BenchmarkRun run, Path tree, Path installation, Path profile) {
     static GatewayBuild current(BenchmarkRun run, Path profile) throws IOException {
-        return new GatewayBuild(run, run.root(), directory("GATEWAY_BUNDLE", "bin/unibus").orElse(run.root()), profile);
+        return new GatewayBuild(
+                run, run.root(), directory("GATEWAY_BUNDLE", "bin/unibus").orElse(run.root()), profile);
     }
 
     static Optional<GatewayBuild> release(BenchmarkRun run, Path profile) throws IOException {
-        return directory("GATEWAY_RELEASE", "sdk/typescript/dist/index.js").map(tree -> new GatewayBuild(run, tree, tree, profile));
+        return directory("GATEWAY_RELEASE", "sdk/typescript/dist/index.js")
+                .map(tree -> new GatewayBuild(run, tree, tree, profile));
     }
 
     private static Optional<Path> directory(String variable, String neededFile) throws IOException {
-        Optional<Path> named = Optional.ofNullable(System.getenv(variable)).map(Path::of).map(Path::toAbsolutePath);
+        Optional<Path> named =
+                Optional.ofNullable(System.getenv(variable)).map(Path::of).map(Path::toAbsolutePath);
         if (named.isPresent() && !Files.exists(named.get().resolve(neededFile))) {
             throw new IOException(variable + " has no " + neededFile + ": see bin/bench --help");
         }
@@ -37,6 +41,8 @@ record GatewayBuild(BenchmarkRun run, Path tree, Path installation, Path profile
             command.environment().remove("UNIBUS_JAR");
         }
         BenchmarkOptions options = run.options();
-        return LineProcess.start(command, Duration.ofMinutes(3).plusSeconds(6L * options.warmUp() + 4L * options.rounds() * options.seconds()));
+        return LineProcess.start(
+                command,
+                Duration.ofMinutes(3).plusSeconds(6L * options.warmUp() + 4L * options.rounds() * options.seconds()));
     }
 }

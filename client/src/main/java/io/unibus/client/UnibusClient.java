@@ -210,6 +210,19 @@ public final class UnibusClient implements AutoCloseable {
     }
 
     /**
+     * Disconnects from the bus until {@link #resume}, with the effects of a network outage: calls go to other workers, leases run
+     * out, and published messages wait. It is for a client that acts for a process that is stopped. Returns at once.
+     */
+    public void suspend() {
+        engine.setSuspended(true);
+    }
+
+    /** Connects again after {@link #suspend}, in the background. Has no effect on a client that is not suspended. */
+    public void resume() {
+        engine.setSuspended(false);
+    }
+
+    /**
      * Makes {@link #run} return, after which its caller closes the client. For handlers, which cannot wait for their
      * own end.
      */

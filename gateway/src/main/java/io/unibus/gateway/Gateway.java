@@ -21,6 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -43,6 +44,7 @@ public final class Gateway implements AutoCloseable {
     private final Set<GatewaySession> sessions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<UnibusClient> client = new CompletableFuture<>();
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private final AtomicBoolean suspended = new AtomicBoolean();
     private final Object closeLock = new Object();
 
     private Gateway(String version) {
@@ -128,6 +130,17 @@ public final class Gateway implements AutoCloseable {
     /** Joins the room with this subject or id once the client is connected, and throws what the client throws. */
     public RoomId joinRoom(String room) {
         return context.rooms().find(client(), room).id();
+    }
+
+    /** Sets whether the client stays off the bus, because its program is stopped. Has no effect before it has connected. */
+    public void setSuspended(boolean isSuspended) {
+        if (client.isDone() && !client.isCompletedExceptionally() && suspended.getAndSet(isSuspended) != isSuspended) {
+            if (isSuspended) {
+                client.join().suspend();
+            } else {
+                client.join().resume();
+            }
+        }
     }
 
     /** Opens a session, which its creator closes. */

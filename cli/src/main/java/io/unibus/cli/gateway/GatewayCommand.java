@@ -14,12 +14,14 @@ import io.unibus.gateway.loopback.Authenticator;
 import io.unibus.gateway.loopback.LoopbackAddress;
 import io.unibus.gateway.loopback.LoopbackServer;
 import io.unibus.gateway.stdio.StdioServer;
+import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.protocol.MalformedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,12 +114,20 @@ public final class GatewayCommand extends BaseCommand {
         System.setOut(System.err); // whatever a library prints must not get between the lines
         try (Gateway gateway = Gateway.start(Version.current(), this::connectForProgram)) {
             StdioServer server = new StdioServer(gateway, System.in, new FailingOutput(protocol));
-            ExitHook.during(
-                    () -> {
-                        server.run();
-                        return true;
-                    },
-                    server::close);
+            Optional<ProgramProcess> program = ProgramProcess.find();
+            program.ifPresent(ProgramSignals::leaveTo);
+            Optional<Thread> watch = program.map(found -> DaemonThreads.start(
+                    "program-watch", new ProgramWatch(found, gateway::setSuspended, server::programEnded)));
+            try {
+                ExitHook.during(
+                        () -> {
+                            server.run();
+                            return true;
+                        },
+                        server::close);
+            } finally {
+                watch.ifPresent(Thread::interrupt);
+            }
             gateway.awaitEnd();
         } catch (GatewayException e) {
             throw e.getSuppressed().length > 0 && e.getSuppressed()[0] instanceof RuntimeException original

@@ -62,6 +62,11 @@ public final class StdioServer implements AutoCloseable {
         }
     }
 
+    /** Lets {@link #run} end as at the end of the input, which a forked child of a dead program may hold open. */
+    public void programEnded() {
+        pipeEnded.countDown();
+    }
+
     private void read() {
         try {
             while (JsonRpc.serveNext(input, this::handle, this::refuse)) {

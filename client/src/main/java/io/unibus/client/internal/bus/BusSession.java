@@ -72,6 +72,8 @@ public final class BusSession implements AutoCloseable {
     private final AtomicLong denials = new AtomicLong();
     private final RoomGrants grants = new RoomGrants();
 
+    private volatile boolean isSuspended;
+
     // Guarded by this session.
     private State state = State.STARTING;
     private volatile OptionalLong reconnectedAt = OptionalLong.empty();
@@ -167,7 +169,14 @@ public final class BusSession implements AutoCloseable {
         maintenance.request();
     }
 
+    /** Sets whether the session does without a link, as if no node could be reached. */
+    public void setSuspended(boolean suspended) {
+        isSuspended = suspended;
+        maintenance.request();
+    }
+
     private void maintain() {
+        boolean wantsLink = !isSuspended;
         Optional<BusLink> current;
         synchronized (this) {
             if (state == State.CLOSED) {
@@ -175,11 +184,13 @@ public final class BusSession implements AutoCloseable {
             }
             current = link;
         }
-        if (current.isPresent() && !current.get().isOpen()) {
+        if (current.isPresent() && !(wantsLink && current.get().isOpen())) {
             lose(current.get());
             current = Optional.empty();
         }
-        current.or(this::connect).ifPresent(this::renewSubscriptions);
+        if (wantsLink) {
+            current.or(this::connect).ifPresent(this::renewSubscriptions);
+        }
     }
 
     private void lose(BusLink lost) {
@@ -195,7 +206,7 @@ public final class BusSession implements AutoCloseable {
         if (!wasConnected) {
             throw new UnreachableException("the new connection to the bus was lost at once");
         }
-        listener.onDisconnected(lost.reasonOfEnd());
+        listener.onDisconnected(isSuspended ? "the client is suspended" : lost.reasonOfEnd());
     }
 
     /** Returns a new link; empty if the session was closed meanwhile. */

@@ -190,6 +190,10 @@ public final class ClientEngine {
         }
     }
 
+    public void setSuspended(boolean suspended) {
+        session.setSuspended(suspended);
+    }
+
     /** Ends the client, or waits for the thread that does. */
     public void close() {
         close(DRAIN_LIMIT);

@@ -1,0 +1,74 @@
+package io.unibus.cli.gateway;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The operating system's view of a process at one time.
+ *
+ * @param state the letter that {@code ps} shows
+ * @param group the id of its process group
+ * @param cpuTime a text that changes when the process has used the processor
+ */
+record ProcessStatus(char state, String group, String cpuTime) {
+    static final boolean HAS_PROC = Files.exists(Path.of("/proc/self/stat"));
+
+    private static final int PS_SECONDS = 5;
+
+    /** Returns empty if there is no such process, or the system does not tell. */
+    static Optional<ProcessStatus> of(long pid) {
+        return HAS_PROC ? fromProc(pid) : fromPs(pid);
+    }
+
+    /** Reads the fields 3, 5, 14 and 15 of proc_pid_stat(5). The name before them may hold any character. */
+    static Optional<ProcessStatus> fromProc(long pid) {
+        try {
+            String line = Files.readString(Path.of("/proc/" + pid + "/stat"), StandardCharsets.ISO_8859_1);
+            String[] fields = line.substring(line.lastIndexOf(')') + 1).strip().split(" ", 14);
+            return fields.length < 14
+                    ? Optional.empty()
+                    : Optional.of(new ProcessStatus(fields[0].charAt(0), fields[2], fields[11] + " " + fields[12]));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    static Optional<ProcessStatus> fromPs(long pid) {
+        try {
+            Process ps = new ProcessBuilder(
+                            "/bin/ps", "-o", "state=", "-o", "pgid=", "-o", "time=", "-p", String.valueOf(pid))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            try {
+                String line = ps.waitFor(PS_SECONDS, TimeUnit.SECONDS)
+                        ? new String(ps.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1)
+                        : "";
+                String[] fields = line.strip().split(" +", 3);
+                return fields.length < 3
+                        ? Optional.empty()
+                        : Optional.of(new ProcessStatus(fields[0].charAt(0), fields[1], fields[2]));
+            } finally {
+                ps.destroyForcibly();
+            }
+        } catch (IOException e) {
+            return Optional.empty();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether a signal or a debugger has stopped it. */
+    boolean isStopped() {
+        return state == 'T' || state == 't';
+    }
+
+    /** Returns whether it has ended, although its parent has not collected it. */
+    boolean isZombie() {
+        return state == 'Z';
+    }
+}

@@ -1,0 +1,191 @@
+package io.unibus.cli.gateway;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.call.CallReply;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
+import io.unibus.gateway.json.Json;
+import io.unibus.node.TestNode;
+import io.unibus.protocol.Endpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Stops, signals and kills the parent of a gateway. The test speaks through that program's pipes, and so also holds them open. */
+@Tag("long")
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("NullAway.Init")
+final class GatewayProgramIT {
+    private static final String PROGRAM = """
+            import os, signal, subprocess, sys
+            os.setsid()
+            for number in signal.SIGTERM, signal.SIGINT, signal.SIGHUP:
+                signal.signal(number, lambda *_: None)
+            subprocess.run([*sys.argv[2:], "gateway", "--stdio"], start_new_session=sys.argv[1] == "true")
+            """;
+
+    private static Path seed;
+    private static Endpoint aliceEndpoint;
+    private static TestNode node;
+    private static UnibusClient bob;
+
+    private final List<ProcessHandle> processes = new ArrayList<>();
+    private Process program;
+    private ProcessHandle child;
+    private PipeProgram alice;
+
+    @BeforeAll
+    static void startNode(@TempDir Path directory) throws IOException {
+        node = TestNode.start(directory.resolve("data"), Map.of());
+        bob = UnibusClient.builder(node.http())
+                .identity(Identity.create(directory.resolve("bob.seed")))
+                .stateless()
+                .connect();
+        seed = directory.resolve("alice.seed");
+        aliceEndpoint = Identity.create(seed).endpoint();
+    }
+
+    @AfterAll
+    static void stopNode() throws Exception {
+        bob.close();
+        node.close();
+    }
+
+    @AfterEach
+    void killProcesses() {
+        processes.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Starts a program whose gateway is behind a script. */
+    private void start(boolean isDetached) throws Exception {
+        ProcessBuilder builder = new ProcessBuilder(
+                        "python3",
+                        "-c",
+                        PROGRAM,
+                        String.valueOf(isDetached),
+                        "sh",
+                        "-c",
+                        "trap : TERM INT HUP; \"$@\"; exit",
+                        "wrapper",
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "io.unibus.node.cli.Main")
+                .redirectError(Path.of(seed + ".log").toFile());
+        builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
+        builder.environment().put("UNIBUS_URL", node.http().toString());
+        builder.environment().put("UNIBUS_IDENTITY", seed.toString());
+        // Java closes the pipes of a process that ends, so these belong to others.
+        List<Process> pipeline =
+                ProcessBuilder.startPipeline(List.of(new ProcessBuilder("cat"), builder, new ProcessBuilder("cat")));
+        pipeline.forEach(process -> processes.add(process.toHandle()));
+        program = pipeline.get(1);
+        alice = new PipeProgram(
+                pipeline.get(0).getOutputStream(), pipeline.get(2).getInputStream());
+        assertThat(alice.ask("hello", "").text("endpoint")).contains(aliceEndpoint.nkey());
+        child = program.children().findFirst().orElseThrow();
+        program.descendants().forEach(processes::add);
+    }
+
+    private static void signal(String name, long target) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -s " + name + " -- " + target)
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    private BusRoom room(String subject, String kind) throws Exception {
+        alice.ask("rooms.create", "'subject':'" + subject + "','" + kind + "':true");
+        alice.ask(
+                "members.invite",
+                "'room':'" + subject + "','endpoint':'" + bob.endpoint().nkey() + "'");
+        return bob.room(subject);
+    }
+
+    private Json take(Json service) throws InterruptedException {
+        return alice.item(service).get("stream").orElseThrow();
+    }
+
+    @Test
+    void frozenProgramLosesItsJobsAndCallsAndIsBackWhenItThaws() throws Exception {
+        start(true);
+        List<JobHandle> jobs = new ArrayList<>();
+        List<Json> attempts = new ArrayList<>();
+        for (String kind : List.of("queue", "history")) {
+            BusRoom room = room(kind, kind);
+            Json work = alice.open("work", "'room':'" + kind + "','service':'build','confirms_end':true");
+            jobs.add(room.jobs().submit(JobRequest.to("build").lease(Duration.ofSeconds(3))));
+            attempts.add(take(work));
+            room.jobs().work("build", job -> job.reply("Bob"));
+        }
+        BusRoom room = bob.room("history");
+        Json service = alice.open("serve", "'room':'history','service':'ask'");
+        CallRequest ask = CallRequest.to("ask").timeout(Duration.ofMinutes(1));
+        CompletableFuture<CallReply> running = room.requestAsync(ask.waitForWorker(true));
+        Json handler = take(service);
+
+        signal("STOP", program.pid());
+        for (JobHandle job : jobs) {
+            assertThat(job.await(Duration.ofSeconds(30)).text()).isEqualTo("Bob");
+        }
+        assertThatThrownBy(() -> room.request(ask))
+                .isInstanceOfSatisfying(
+                        CallException.class, e -> assertThat(e.code()).isEqualTo("no-worker"));
+        CompletableFuture<CallReply> waiting = room.requestAsync(ask.waitForWorker(true));
+
+        signal("CONT", program.pid());
+        for (Json attempt : attempts) {
+            alice.notification(attempt, "cancelled");
+        }
+        alice.tell("finish", handler, "'text':'kept'");
+        alice.tell("finish", take(service), "'text':'back'");
+        assertThat(running.get().text()).isEqualTo("kept");
+        assertThat(waiting.get().text()).isEqualTo("back");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void gatewayOutlastsSignalsToAllAndAShortStopButNotItsProgram(boolean isDetached) throws Exception {
+        start(isDetached);
+        BusRoom room = room("signals-" + isDetached, "queue");
+        Json work = alice.open("work", "'room':'signals-" + isDetached + "','service':'build'");
+        Json events = alice.open("events", "");
+
+        for (String name : List.of("TERM", "INT", "HUP")) {
+            signal(name, -(isDetached ? child.pid() : program.pid()));
+        }
+        signal("STOP", program.pid());
+        assertThat(alice.of(work).poll(1, TimeUnit.SECONDS)).isNull();
+        signal("CONT", program.pid());
+
+        JobHandle job = room.jobs().submit(JobRequest.to("build"));
+        alice.tell("finish", take(work), "'text':'built'");
+        assertThat(job.await(Duration.ofSeconds(30)).text()).isEqualTo("built");
+        assertThat(alice.of(events)).noneMatch(event -> event.toString().contains("disconnected"));
+
+        signal("KILL", program.pid());
+        assertThat(alice.errorCode(work)).isEqualTo("closed");
+        processes.get(2).onExit().get(); // which has read the end of the gateway's output
+    }
+}
