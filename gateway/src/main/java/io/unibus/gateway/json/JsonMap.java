@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * MalformedJsonException} for a value of another type.
  */
 public final class JsonMap implements Json {
-    static final JsonMap EMPTY = new JsonMap(Map.of());
+    static final JsonMap EMPTY = new JsonMap(new FewFields(List.of()));
 
     private final Map<String, Json> fields;
 
@@ -34,6 +34,9 @@ public final class JsonMap implements Json {
 
     /** Returns a copy in which a field is added or replaced. */
     public JsonMap with(String name, Json value) {
+        if (fields instanceof FewFields few && few.canAdd(name)) {
+            return new JsonMap(few.plus(name, value));
+        }
         Map<String, Json> copy = new LinkedHashMap<>(fields);
         copy.put(name, value);
         return new JsonMap(copy);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Reads whole lines of limited length, also a last one without a line feed. A line that is too long is returned as soon as that is
@@ -33,8 +32,7 @@ public final class LineInput {
     public Optional<Line> next() throws IOException {
         while (lines.nextLineOrEmpty()) {
             byte[] bytes = lines.readNBytes(maxBytes + 1);
-            if (bytes.length > maxBytes
-                    || IntStream.range(0, bytes.length).anyMatch(i -> " \t\r".indexOf(bytes[i]) < 0)) {
+            if (bytes.length > maxBytes || !isBlank(bytes)) {
                 return Optional.of(limited(bytes));
             }
         }
@@ -49,6 +47,15 @@ public final class LineInput {
         byte[] bytes = lines.readNBytes(maxBytes + 2); // one more may be a carriage return
         boolean hasReturn = bytes.length > 0 && bytes[bytes.length - 1] == '\r';
         return Optional.of(limited(hasReturn ? Arrays.copyOf(bytes, bytes.length - 1) : bytes));
+    }
+
+    private static boolean isBlank(byte[] line) {
+        for (byte next : line) {
+            if (next != ' ' && next != '\t' && next != '\r') {
+                return false;
+            }
+        }
+        return true;
     }
 
     private Line limited(byte[] bytes) {

@@ -58,7 +58,13 @@ public final class Content {
 
     private static byte[] decode(String data) {
         try {
-            return Base64.getUrlDecoder().decode(data.replace('+', '-').replace('/', '_'));
+            // A search is several times as fast as a replacement, which only mixed alphabets need.
+            if (data.indexOf('-') < 0 && data.indexOf('_') < 0) {
+                return Base64.getDecoder().decode(data);
+            }
+            boolean isMixed = data.indexOf('+') >= 0 || data.indexOf('/') >= 0;
+            return Base64.getUrlDecoder()
+                    .decode(isMixed ? data.replace('+', '-').replace('/', '_') : data);
         } catch (IllegalArgumentException e) {
             throw GatewayException.invalidParams("the field data must be base64");
         }
@@ -83,7 +89,8 @@ public final class Content {
         JsonMap fields = Json.object().with("type", type.value());
         if ((isUntyped
                         || type.equals(MessageType.TEXT)
-                        || TEXTUAL.matcher(type.value()).matches())
+                        || (!type.equals(MessageType.BYTES)
+                                && TEXTUAL.matcher(type.value()).matches()))
                 && fitsAsText()) {
             String text = new String(bytes, UTF_8);
             if (text.indexOf('\uFFFD') < 0 || Arrays.equals(text.getBytes(UTF_8), bytes)) {

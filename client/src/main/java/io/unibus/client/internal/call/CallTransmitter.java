@@ -106,6 +106,15 @@ final class CallTransmitter {
         send(first);
     }
 
+    /** Leaves what is due to a thread of the client, so that what the caller adds meanwhile shares its frames. */
+    void defer() {
+        synchronized (lock) {
+            if (!isSending && !isScheduled && hasDue()) {
+                schedule();
+            }
+        }
+    }
+
     @GuardedBy("lock")
     private void schedule() {
         isScheduled = true;

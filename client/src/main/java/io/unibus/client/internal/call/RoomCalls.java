@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
@@ -46,6 +47,10 @@ public final class RoomCalls {
 
     private static final Duration LINK_LIMIT = Duration.ofSeconds(5);
 
+    /** The number of open calls beyond which a new one is probably part of a burst, and worth a change of threads. */
+    private static final int BURST_CALLS = 8;
+
+    private final AtomicInteger openCalls = new AtomicInteger();
     private final CallContext parts;
     private final CallLock lock = new CallLock();
     private final PresenceClock clock;
@@ -286,12 +291,17 @@ public final class RoomCalls {
     private CallerHandle begin(
             CallRequest request, Optional<WholeBody> reply, boolean finishes, Consumer<CallerSide> onEnd) {
         CallerSide call = new CallerSide(clock, request, reply, chooser::seek, ended -> {
+            openCalls.decrementAndGet();
             chooser.ended(ended);
             onEnd.accept(ended);
         });
         call.addBody(finishes && request.source().isEmpty());
         CallerHandle handle = whileOpen(() -> {
+            boolean isBurst = openCalls.incrementAndGet() > BURST_CALLS;
             chooser.seek(call);
+            if (isBurst) {
+                transmitter.defer();
+            }
             return new CallerHandle(call, this::flush);
         });
         request.source()
