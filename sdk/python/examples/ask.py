@@ -6,7 +6,7 @@ import unibus
 async def main() -> None:
     async with unibus.connect() as bus:
         room = await bus.room("team.chat")
-        async for part in room.stream("ask", "What broke the build?"):
+        async for part in room.stream("ask", "What broke the build?", wait=True):
             print(part.text, end="")
 
 

@@ -1,5 +1,4 @@
 import asyncio
-import signal
 
 import unibus
 
@@ -21,8 +20,7 @@ async def main() -> None:
     async with unibus.connect() as bus:
         queue = await bus.room("team.jobs")
         await queue.work("report", report)
-        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, lambda: asyncio.create_task(bus.aclose()))
-        await bus.run()
+        await bus.run(drain=60)
 
 
 asyncio.run(main())

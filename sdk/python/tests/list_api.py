@@ -68,9 +68,9 @@ def class_facts(name: str, owner: type) -> Facts:
             yield from function_facts(f"{name}.{key}", member)
 
 
-def definition(alias: str) -> str:
+def definition(package: str, alias: str) -> str:
     """Returns the source of an alias, since its repr differs between versions of Python."""
-    for path in sorted(ROOT.glob("src/unibus/**/*.py")):
+    for path in sorted(ROOT.glob(f"src/{package.replace('.', '/')}/*.py")):
         for node in ast.parse(path.read_bytes()).body:
             if isinstance(node, ast.Assign) and ast.unparse(node.targets[0]) == alias:
                 return ast.unparse(node.value)
@@ -86,8 +86,8 @@ def package_facts() -> Facts:
                 yield from function_facts(name, value)
             elif inspect.isclass(value) and value.__module__.startswith("unibus."):
                 yield from class_facts(name, value)
-            else:
-                yield name, f"is {definition(key)}"
+            elif not inspect.ismodule(value):
+                yield name, f"is {definition(module.__name__, key)}"
 
 
 if __name__ == "__main__":

@@ -14,15 +14,22 @@ class ExamplesTest(BusTest):
         await self.shared_room("team.chat")
         async with program(ROOT / "examples/answer.py") as worker:
             self.assertEqual(await next_line(worker), "ready")
-            async with program(ROOT / "examples/ask.py") as caller:
-                self.assertEqual(await asyncio.gather(next_line(caller), caller.wait()), ["You asked: What broke the build?", 0])
+            for example in "ask.py", "blocking_ask.py":
+                async with program(ROOT / "examples" / example) as caller:
+                    self.assertEqual(await asyncio.gather(next_line(caller), caller.wait()), ["You asked: What broke the build?", 0])
 
     @asynchronous
     async def test_work_does_the_job_of_submit_and_ends_at_sigterm(self) -> None:
-        await self.shared_room("team.jobs", queue=True)
+        queue, _ = await self.shared_room("team.jobs", queue=True)
         async with program(ROOT / "examples/work.py") as worker, program(ROOT / "examples/submit.py") as submitter:
             self.assertEqual(await next_line(submitter), "(Polish (Draft week 12))")
             worker.terminate()
+            self.assertEqual(await worker.wait(), 0)
+        async with program(ROOT / "examples/blocking_work.py") as worker:
+            job = await queue.submit("count", json={"text": "one two"})
+            self.assertEqual((await job.result()).json(), {"words": 2})
+            worker.terminate()
+            self.assertRegex(await next_line(worker), "work count: .* s")
             self.assertEqual(await worker.wait(), 0)
 
 

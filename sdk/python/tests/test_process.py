@@ -30,7 +30,11 @@ async def main():
     async with unibus.connect(executable=sys.argv[1]) as bus:
         subprocess.Popen(["sleep", "600"], close_fds=False)
         if os.fork() == 0:
-            print("ready", flush=True)
+            try:
+                await bus.rooms()
+            except RuntimeError:
+                await bus.aclose()
+                print("ready", flush=True)
             time.sleep(600)
         await bus.run()
 

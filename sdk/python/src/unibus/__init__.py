@@ -1,5 +1,6 @@
-"""Encrypted rooms, calls and jobs of unibus for asyncio. Begin with `connect`."""
+"""Encrypted rooms, calls and jobs of unibus for asyncio. Begin with `connect`, or with `unibus.sync` for blocking code."""
 
+from . import sync
 from ._attempts import IncomingJob, JobHandler
 from ._bus import Bus, Connecting, connect
 from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError
@@ -35,6 +36,7 @@ from ._values import (
     ServiceStats,
     json_content,
 )
+from .sync._handlers import in_thread
 
 __all__ = [
     "BulkSubmitError",
@@ -83,5 +85,7 @@ __all__ = [
     "Stream",
     "UnibusError",
     "connect",
+    "in_thread",
     "json_content",
+    "sync",
 ]

@@ -54,6 +54,7 @@ class Connection:
         self.hello = hello
         self.gateway = gateway
         self.services: set[Service] = set()
+        self._closed = False
         self._draining: asyncio.Task[None] | None = None
 
     @staticmethod
@@ -80,8 +81,8 @@ class Connection:
         await self.gateway.until_closed()
 
     async def close(self, grace: float, closer: asyncio.Task[Any] | None = None) -> None:
-        if self.gateway.home.forked:
-            return  # the gateway is the parent's
+        if self.gateway.home.forked or self._closed:  # after a fork, the gateway is the parent's
+            return
         self.gateway.home.check()
         try:
             for service in list(self.services):
@@ -90,6 +91,7 @@ class Connection:
             await asyncio.gather(*(service._close(grace, closer) for service in list(self.services)))
         finally:
             await self.gateway.close()
+            self._closed = True
 
     def close_soon(self, grace: float) -> None:
         """Begins to close, once. Safe in a signal handler and on any thread."""

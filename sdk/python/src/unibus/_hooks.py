@@ -6,6 +6,7 @@ import abc
 import contextlib
 import contextvars
 import logging
+import threading
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
@@ -25,12 +26,13 @@ class Operation:
     """The subject of the room."""
     room_id: str
     service: str
+    """Is empty for a `Room.submit_all` to several services."""
     headers: dict[str, str] = field(repr=False)
-    """A hook may change those that go out. Jobs have headers only in a queue."""
+    """A hook may change those that go out. Jobs have headers only in a queue. Those of a `Room.submit_all` are set on each job."""
     peer: str | None = None
     """The endpoint of the caller or submitter. For ``call`` it is that of the worker, once the reply is complete."""
     job_id: str | None = None
-    """For ``submit`` it is known once the job is stored."""
+    """For `Room.submit` it is known once the job is stored."""
     attempt: int | None = None
 
 
@@ -43,31 +45,41 @@ NO_SCOPE: Scope = contextlib.nullcontext()
 
 @contextlib.contextmanager
 def scope_of(hook: Hook, operation: Operation) -> Iterator[None]:
-    suppressed = None
-    with hook(operation):
-        try:
-            yield
-        except BaseException as error:
-            suppressed = error
-            raise
-    if suppressed:
-        raise suppressed
+    manager = hook(operation)
+    manager.__enter__()
+    try:
+        yield
+    except BaseException as error:
+        _leave(manager, error)
+        raise
+    _leave(manager, None)
+
+
+def _leave(manager: AbstractContextManager[object], error: BaseException | None) -> None:
+    """Only logs a failure of the hook, since the operation has taken effect."""
+    try:
+        if error is None:
+            manager.__exit__(None, None, None)
+        else:
+            manager.__exit__(type(error), error, error.__traceback__)
+    except Exception as failure:
+        if failure is not error:
+            _log.exception("the hook has failed at the end of an operation")
 
 
 class DetachedScope:
-    """Enters a hook for an operation that no block surrounds, in a copy of the caller's context, so that operations may overlap."""
+    """Enters a hook for a stream, which no block surrounds. It uses a copy of the caller's context, so that streams may overlap."""
 
     def __init__(self, hook: Hook, operation: Operation) -> None:
         self.operation = operation
         self._context = contextvars.copy_context()
-        self._stack = contextlib.ExitStack()
-        self._context.run(self._stack.enter_context, scope_of(hook, operation))
+        self._manager = self._context.run(hook, operation)
+        self._context.run(self._manager.__enter__)
+        self._left = threading.Lock()
 
     def leave(self, error: BaseException | None = None) -> None:
-        try:
-            self._context.run(self._stack.__exit__, type(error) if error else None, error, error.__traceback__ if error else None)
-        except Exception:
-            _log.exception("the hook has failed at the end of an operation of %r", self.operation.service)
+        if self._left.acquire(blocking=False):
+            self._context.run(_leave, self._manager, error)
 
 
 class ScopedHandler(abc.ABC):

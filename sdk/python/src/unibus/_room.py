@@ -12,7 +12,7 @@ from ._connection import Connection, Link, require
 from ._exchange import Exchange
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
-from ._jobs import BulkSubmitError, Job, submit_all
+from ._jobs import Job, submit_all
 from ._services import CallHandler, Handle, IncomingCall, Service, answer
 from ._streams import Call, ReplyStream, Stream
 from ._values import (
@@ -231,19 +231,14 @@ class Room:
     async def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
         """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
         encoded = [_wire.job_request(each) for each in requests]  # first, so that a TypeError leaves nothing stored
-        if self._hook is None:
+        if self._hook is None or not encoded:
             return await submit_all(self._request, encoded)
-        scopes: list[DetachedScope] = []
-        try:
-            for index, params in enumerate(encoded):
-                scopes.append(DetachedScope(self._hook, self._operation("submit", params)))
-                encoded[index] = self._with_headers(params, scopes[-1].operation)
-            jobs = await submit_all(self._request, encoded)
-        except BaseException as error:
-            _leave_all(scopes, error.accepted if isinstance(error, BulkSubmitError) else [], error)
-            raise
-        _leave_all(scopes, jobs, None)
-        return jobs
+        services = {each["service"] for each in encoded}
+        operation = self._operation("submit", {"service": services.pop() if len(services) == 1 else ""})
+        with scope_of(self._hook, operation):
+            if operation.headers and self.info.queue:
+                encoded = [each | {"headers": each.get("headers", {}) | operation.headers} for each in encoded]
+            return await submit_all(self._request, encoded)
 
     async def job(self, id: str) -> Job:
         """Finds a job, or fails with ``job-not-found``. In a queue, the first six or more characters of its id are enough."""
@@ -427,10 +422,3 @@ def _start(start: str | None, after: str | int | None, ago: float | None, saved:
 
 def _terms(service: str, description: str | None, concurrency: int, allow: Iterable[str] | None) -> Json:
     return {"service": service, "description": description, "concurrency": concurrency, "allow": _wire.strings(allow)}
-
-
-def _leave_all(scopes: list[DetachedScope], accepted: list[Job], error: BaseException | None) -> None:
-    for scope, job in zip(scopes, accepted, strict=False):
-        scope.operation.job_id = job.id
-    for scope in reversed(scopes):
-        scope.leave(None if scope.operation.job_id else error)

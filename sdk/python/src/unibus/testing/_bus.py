@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import os
-from collections.abc import AsyncIterator
-from contextlib import AbstractAsyncContextManager, asynccontextmanager
+from collections.abc import AsyncIterator, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import AbstractAsyncContextManager, AbstractContextManager, ExitStack, asynccontextmanager, contextmanager
 
+from .. import sync
 from .._bus import Bus, Connecting, connect
 from .._room import Room
 from .._values import Retention
@@ -71,7 +73,34 @@ class TestBus:
 
     async def restart(self) -> None:
         """Restarts the shared node with the same ports and data, and waits until it serves. Clients reconnect by themselves."""
-        await asyncio.to_thread(_node.ask, self._executable, "restart node")
+        await asyncio.to_thread(self.restart_sync)
+
+    def connect_sync(self, name: str) -> sync.Bus:
+        """Connects a new blocking client of a user. Use it with ``with``."""
+        return sync.Bus(self.connect(name))
+
+    def room_sync(self, subject: str, owner: str, *members: str) -> AbstractContextManager[tuple[sync.Room, ...]]:
+        """Creates a room like `room`, with blocking clients. Use it with ``with``."""
+        return self._create_sync(subject, owner, members, queue=False)
+
+    def queue_sync(self, subject: str, owner: str, *members: str) -> AbstractContextManager[tuple[sync.Room, ...]]:
+        """Creates a queue like `queue`, with blocking clients. Use it with ``with``."""
+        return self._create_sync(subject, owner, members, queue=True)
+
+    @contextmanager
+    def _create_sync(self, subject: str, owner: str, members: tuple[str, ...], *, queue: bool) -> Iterator[tuple[sync.Room, ...]]:
+        connecting = [self.connect(name) for name in (owner, *members)]
+        with ExitStack() as clients:
+            with ThreadPoolExecutor() as pool:
+                host, *guests = pool.map(lambda each: clients.enter_context(sync.Bus(each)), connecting)
+            room = host.create_room(subject, history=_HISTORY, queue=queue, name=owner)
+            for name, guest in zip(members, guests, strict=True):
+                room.invite(guest.endpoint, name=name)
+            yield room, *(guest.room(room.id) for guest in guests)
+
+    def restart_sync(self) -> None:
+        """Restarts the shared node like `restart`, from a blocking test."""
+        _node.ask(self._executable, "restart node")
 
     def close(self) -> None:
         """Deletes the rooms that the users own. After that, each name stands for a new user."""

@@ -8,7 +8,7 @@ from collections import deque
 from collections.abc import Mapping
 from types import MappingProxyType
 
-from .. import _wire
+from .. import _wire, in_thread, sync
 from .._attempts import IncomingJob, JobHandler, attach, decode_step, encode_step, run_handler
 from .._errors import CallError, UnibusError
 from .._services import CallHandler, IncomingCall, answer
@@ -46,6 +46,10 @@ class FakeCall(IncomingCall):
         if (last := await answer(handler, self)) is not None:
             await self.send(last)
         return Content(b"".join(part.data for part in self.sent), self.sent[0].type) if self.sent else Content(b"")
+
+    def run_sync(self, handler: sync.CallHandler) -> Content:
+        """Runs a blocking handler like `run`, from a blocking test."""
+        return asyncio.run(self.run(in_thread(handler)))
 
 
 class _FakeAttempt:
@@ -138,8 +142,13 @@ class FakeJob(IncomingJob):
     def cancel(self, code: str = "cancelled") -> None:
         """Cancels the handler's task, as a queue does with ``cancelled`` or ``time-limit``. `run` then raises that `CallError`."""
         self._attempt.code = code
-        if self._attempt.task:
-            self._attempt.task.cancel()
+        task = self._attempt.task
+        if task is None or task.done():
+            return
+        if task.get_loop() is asyncio._get_running_loop():
+            task.cancel()
+        else:
+            task.get_loop().call_soon_threadsafe(task.cancel)
 
     async def run(self, handler: JobHandler) -> Content:
         """Runs a handler, and returns its result. Raises what the handler raises. After a sleep, it runs the handler again at once."""
@@ -156,6 +165,10 @@ class FakeJob(IncomingJob):
                     raise
         code, attempt.code = attempt.code, None
         raise CallError(code, "the attempt was cancelled")
+
+    def run_sync(self, handler: sync.JobHandler) -> Content:
+        """Runs a blocking handler like `run`, from a blocking test. Any thread may `cancel` it."""
+        return asyncio.run(self.run(in_thread(handler)))
 
 
 def _limited(content: Content) -> Content:

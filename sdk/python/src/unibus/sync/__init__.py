@@ -1,0 +1,23 @@
+"""The API of `unibus` for code without asyncio. Begin with `connect`. Values and errors are those of `unibus`."""
+
+from ._bus import BulkSubmitError, Bus, Job, Room, Service, connect
+from ._handlers import CallHandler, IncomingCall, IncomingJob, JobHandler
+from ._streams import Call, ReplyStream, Stream
+from ._waits import CancelledError
+
+__all__ = [
+    "BulkSubmitError",
+    "Bus",
+    "Call",
+    "CallHandler",
+    "CancelledError",
+    "IncomingCall",
+    "IncomingJob",
+    "Job",
+    "JobHandler",
+    "ReplyStream",
+    "Room",
+    "Service",
+    "Stream",
+    "connect",
+]

@@ -1,0 +1,178 @@
+"""The blocking twins of a bus, and of its rooms, services and jobs."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Iterable
+from types import TracebackType
+
+from .. import _bus, _jobs, _room, _services
+from .._services import GRACE_SECONDS
+from .._values import Event, JobRequest, Message, PresenceEvent, RoomInfo
+from ._handlers import CallHandler, JobHandler, in_thread
+from ._link import BlockingLink
+from ._streams import Call, ReplyStream, Stream
+from ._twins import _LoopBound, _Twinned, blocking, converted, forwarded, run_here
+from ._waits import this_thread
+
+
+class Job(_Twinned[_jobs.Job]):
+    """A submitted job. It outlives this program. Only its submitter and the owners of its queue may cancel, retry or forget it."""
+
+    def __init__(self, twin: _jobs.Job) -> None:
+        self._twin = twin
+        self.id: str = twin.id
+        self.duplicate: bool = twin.duplicate
+        """True if the submission has found an earlier job with its key."""
+
+    def __repr__(self) -> str:
+        return repr(self._twin)
+
+    info = blocking(_jobs.Job.info)
+    result = blocking(_jobs.Job.result)
+    content = blocking(_jobs.Job.content)
+    cancel = blocking(_jobs.Job.cancel)
+    retry = blocking(_jobs.Job.retry)
+    forget = blocking(_jobs.Job.forget)
+
+
+class BulkSubmitError(_jobs.BulkSubmitError):
+    """The `unibus.BulkSubmitError` of a blocking room, whose `accepted` jobs block too."""
+
+    accepted: list[Job]  # type: ignore[assignment]  # a subclass, so that either name catches it
+
+
+class Service(_LoopBound[_services.Service]):
+    """An offer that is in effect until it or its bus is closed. Each call or job has a thread, and keeps its slot until that ends."""
+
+    def __init__(self, twin: _services.Service) -> None:
+        super().__init__(twin, twin._gateway.home)
+        self.name: str = twin.name
+        self._run(lambda: twin)
+
+    def __enter__(self) -> Service:
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> None:
+        self.close()
+
+    run = blocking(_services.Service.run)
+
+    def close(self, grace: float = GRACE_SECONDS) -> None:
+        """Withdraws the offer, gives running handlers `grace` seconds, and then cancels them. A queue gets their jobs back."""
+        closer = this_thread.handler_task()
+        self._end(lambda: self._twin._close(grace, closer))
+
+
+class Room(_Twinned[_room.Room]):
+    """A joined room, for all threads and forked processes. Durations are seconds."""
+
+    def __init__(self, twin: _room.Room) -> None:
+        self._twin = twin
+        self.info: RoomInfo = twin.info
+        self.id: str = twin.id
+        self.subject: str = twin.subject
+
+    def __repr__(self) -> str:
+        return repr(self._twin)
+
+    publish = blocking(_room.Room.publish)
+    page = blocking(_room.Room.page)
+    request = blocking(_room.Room.request)
+    present = blocking(_room.Room.present)
+    jobs = blocking(_room.Room.jobs)
+    stats = blocking(_room.Room.stats)
+    schedule = blocking(_room.Room.schedule)
+    schedules = blocking(_room.Room.schedules)
+    unschedule = blocking(_room.Room.unschedule)
+    members = blocking(_room.Room.members)
+    fingerprint = blocking(_room.Room.fingerprint)
+    invite = blocking(_room.Room.invite)
+    remove = blocking(_room.Room.remove)
+    rekey = blocking(_room.Room.rekey)
+    leave = blocking(_room.Room.leave)
+    delete = blocking(_room.Room.delete)
+
+    submit = converted(blocking(_room.Room.submit), Job)
+    job = converted(blocking(_room.Room.job), Job)
+    subscribe = converted(forwarded(_room.Room.subscribe), Stream[Message])
+    history = converted(forwarded(_room.Room.history), Stream[Message])
+    presence = converted(forwarded(_room.Room.presence), Stream[PresenceEvent])
+    stream = converted(forwarded(_room.Room.stream), ReplyStream)
+    call = converted(forwarded(_room.Room.call), Call)
+
+    def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
+        """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
+        try:
+            return [Job(each) for each in run_here(self._twin.submit_all(requests))]
+        except _jobs.BulkSubmitError as error:
+            failure = BulkSubmitError(error.code, error.message)
+            failure.accepted, failure.status = [Job(each) for each in error.accepted], error.status
+            raise failure from error.__cause__
+
+    def serve(
+        self,
+        service: str,
+        handler: CallHandler,
+        *,
+        description: str | None = None,
+        concurrency: int = 16,
+        allow: Iterable[str] | None = None,
+    ) -> Service:
+        """Offers a service like `unibus.Room.serve`, and runs its handler in up to `concurrency` threads."""
+        return Service(self._twin.serve(service, in_thread(handler), description=description, concurrency=concurrency, allow=allow))
+
+    def work(
+        self,
+        service: str,
+        handler: JobHandler,
+        *,
+        description: str | None = None,
+        concurrency: int = 16,
+        allow: Iterable[str] | None = None,
+        rate_limit: tuple[int, float] | None = None,
+    ) -> Service:
+        """Takes jobs like `unibus.Room.work`, and runs their handler in up to `concurrency` threads."""
+        return Service(
+            self._twin.work(
+                service, in_thread(handler), description=description, concurrency=concurrency, allow=allow, rate_limit=rate_limit
+            )
+        )
+
+
+class Bus(_Twinned[_bus.Bus]):
+    """One identity on the bus, for all threads. A forked process starts a gateway of its own when it first uses the bus."""
+
+    def __init__(self, connecting: _bus.Connecting) -> None:
+        self._twin = _bus.Bus(BlockingLink(connecting._settings))
+        self.endpoint: str = self._twin.endpoint
+        """The public name of this identity, by which others invite it."""
+        self.version: str = self._twin.version
+        """The version of the gateway."""
+
+    def __repr__(self) -> str:
+        return repr(self._twin)
+
+    def __enter__(self) -> Bus:
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> None:
+        self.close()
+
+    room = converted(blocking(_bus.Bus.room), Room)
+    create_room = converted(blocking(_bus.Bus.create_room), Room)
+    events = converted(forwarded(_bus.Bus.events), Stream[Event])
+    rooms = blocking(_bus.Bus.rooms)
+    leave = blocking(_bus.Bus.leave)
+    invitations = blocking(_bus.Bus.invitations)
+    accept_invitations_from = blocking(_bus.Bus.accept_invitations_from)
+    create_invitation_string = blocking(_bus.Bus.create_invitation_string)
+    invitation_strings = blocking(_bus.Bus.invitation_strings)
+    revoke_invitation_string = blocking(_bus.Bus.revoke_invitation_string)
+    run = blocking(_bus.Bus.run)
+    close = blocking(_bus.Bus.aclose)
+
+
+connect = converted(_bus.connect, Bus)
+connect.__doc__ = "Connects, with the arguments of `unibus.connect`. The bus closes with its ``with`` block, or when the program ends."
+vars(connect)["__signature__"] = inspect.signature(_bus.connect).replace(return_annotation="Bus")

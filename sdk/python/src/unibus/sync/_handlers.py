@@ -1,0 +1,215 @@
+"""Runs blocking handlers in threads."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import contextvars
+import dataclasses
+import inspect
+import logging
+import threading
+from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping
+from typing import Any, TypeVar, overload
+
+from .. import _attempts, _services, _wire
+from .._errors import UnibusError
+from .._exchange import Home
+from .._hooks import NO_SCOPE, Scope, ScopedHandler
+from .._values import Content, Instance, Payload
+from ._twins import _LoopBound, _Twinned, blocking, run_here
+from ._waits import Cancellation, CancelledError, this_thread
+
+_log = logging.getLogger("unibus")
+
+_T = TypeVar("_T")
+
+
+class _Cancellable:
+    _cancellation: Cancellation
+
+    @property
+    def cancelled(self) -> bool:
+        """True if nobody wants the outcome any more. The handler should end then. What it returns is dropped."""
+        return self._cancellation.notice()
+
+    def wait_cancelled(self, timeout: float | None = None) -> bool:
+        """Waits at most `timeout` seconds for a cancellation, and returns `cancelled`. Use it in place of ``time.sleep``."""
+        return self._cancellation.notice(timeout)
+
+
+class _HandlerBound(_LoopBound[_T]):
+    """Raises `CancelledError` at each use after its handler's cancellation, on any thread."""
+
+    def __init__(self, twin: _T, cancellation: Cancellation) -> None:
+        super().__init__(twin, Home())
+        self._cancellation = cancellation
+
+    def _interruption(self) -> Cancellation:
+        return self._cancellation
+
+
+class IncomingCall(_HandlerBound[_services.IncomingCall], _Cancellable):
+    """A call as its blocking handler gets it. ``for`` gives the caller's parts as they come."""
+
+    def __init__(self, twin: _services.IncomingCall, cancellation: Cancellation) -> None:
+        super().__init__(twin, cancellation)
+        self.service: str = twin.service
+        self.caller: Instance = twin.caller
+        self.headers: Mapping[str, str] = twin.headers
+
+    @property
+    def time_left(self) -> float | None:
+        """The seconds until the caller's deadline, if it has one."""
+        return self._twin.time_left
+
+    def __iter__(self) -> Iterator[Content]:
+        return self
+
+    def __next__(self) -> Content:
+        try:
+            return self._run(self._twin.__anext__)
+        except StopAsyncIteration:
+            raise StopIteration from None
+
+    read = blocking(_services.IncomingCall.read)
+    text = blocking(_services.IncomingCall.text)
+    json = blocking(_services.IncomingCall.json)
+    send = blocking(_services.IncomingCall.send)
+
+
+class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
+    @property
+    def asleep(self) -> bool:
+        return self._twin.asleep
+
+    @asleep.setter
+    def asleep(self, asleep: bool) -> None:
+        self._twin.asleep = asleep
+
+    def cancellation(self) -> str | None:
+        if code := self._twin.cancellation():
+            self._cancellation.noticed = True
+        return code
+
+    async def progress(self, text: str) -> None:
+        self._run(lambda: self._twin.progress(text))
+
+    async def find_step(self, name: str) -> Content | None:
+        return self._run(lambda: self._twin.find_step(name))
+
+    async def store_step(self, name: str, value: Content) -> Content:
+        return self._run(lambda: self._twin.store_step(name, value))
+
+    async def begin_sleep(self, name: str, duration: float) -> bool:
+        return self._run(lambda: self._twin.begin_sleep(name, duration))
+
+
+class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancellable):
+    """A job as its blocking handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once."""
+
+    def __init__(self, job: _attempts.IncomingJob, cancellation: Cancellation) -> None:
+        fields = {field.name: getattr(job, field.name) for field in dataclasses.fields(job)}
+        super().__init__(**fields)
+        vars(self).update(_twin=_attempts.IncomingJob(**fields), _cancellation=cancellation)  # a job is frozen
+        attempt = _BlockingAttempt(job._attempt, cancellation)
+        _attempts.attach(self, attempt)
+        _attempts.attach(self._twin, attempt)
+
+    progress = blocking(_attempts.IncomingJob.progress)
+    sleep = blocking(_attempts.IncomingJob.sleep)
+
+    def step(self, name: str, work: Callable[[], _T]) -> _T:
+        """Returns the stored value of a step, or calls `work` on this thread and stores its value, which is bytes or a JSON value.
+
+        Each step needs its own name, also in a loop. The first run also gets the value as it was stored, so a tuple is a list.
+        """
+        return run_here(self._twin.step(name, work))
+
+
+CallHandler = Callable[[IncomingCall], Payload | Iterator[Payload] | None]
+"""A function that returns the reply, or a generator that yields its parts."""
+
+JobHandler = Callable[[IncomingJob], Payload | None]
+"""A function that returns the result."""
+
+
+@overload
+def in_thread(handler: CallHandler) -> Callable[[_services.IncomingCall], Awaitable[Payload | None]]: ...
+
+
+@overload
+def in_thread(handler: JobHandler) -> _attempts.JobHandler: ...
+
+
+def in_thread(handler: CallHandler | JobHandler) -> Callable[[Any], Awaitable[Payload | None]]:
+    """Wraps a blocking handler for `Room.serve` or `Room.work`. Each run has its own thread, and gets a call or job of `unibus.sync`."""
+    if not callable(handler) or inspect.iscoroutinefunction(handler) or inspect.isasyncgenfunction(handler):
+        raise TypeError(f"a handler in a thread must be a function that is not declared with `async def`, unlike {handler!r}")
+    return _ThreadHandler(handler)
+
+
+class _ThreadHandler(ScopedHandler):
+    def __init__(self, handler: Callable[[Any], object]) -> None:
+        self._handler = handler
+
+    async def __call__(self, incoming: _services.IncomingCall | _attempts.IncomingJob, scope: Scope = NO_SCOPE) -> Payload | None:
+        cancellation = Cancellation()
+        given = (
+            IncomingCall(incoming, cancellation) if isinstance(incoming, _services.IncomingCall) else IncomingJob(incoming, cancellation)
+        )
+        outcome: concurrent.futures.Future[Payload | None] = concurrent.futures.Future()
+        outcome.set_running_or_notify_cancel()
+        ended = asyncio.wrap_future(outcome)
+        arguments = self._run_thread, given, scope, outcome
+        # A pool would keep the program from ending while a handler ignores its cancellation.
+        threading.Thread(target=contextvars.copy_context().run, args=arguments, name=f"unibus {given.service}", daemon=True).start()
+        try:
+            await asyncio.wait([ended])
+            return outcome.result()
+        except CancelledError:
+            cancellation.request()
+            await _keep_slot(ended)
+            if outcome.done() and isinstance(error := outcome.exception(), Exception) and not isinstance(error, UnibusError):
+                _log.error("the handler of %r has failed after its cancellation", given.service, exc_info=error)
+            raise
+        finally:
+            ended.cancel()
+
+    def _run_thread(self, given: IncomingCall | IncomingJob, scope: Scope, outcome: concurrent.futures.Future[Payload | None]) -> None:
+        this_thread.handler = given._cancellation
+        try:
+            with scope:
+                result = _wire.sendable(self._answer(given) if isinstance(given, IncomingCall) else self._work(given))
+                given._cancellation.check()
+            outcome.set_result(result)
+        except (SystemExit, KeyboardInterrupt, StopIteration) as error:  # these would end the loop, or never arrive
+            failure = RuntimeError(f"the handler has raised {type(error).__name__}")
+            failure.__cause__ = error
+            outcome.set_exception(failure)
+        except BaseException as error:
+            outcome.set_exception(error)
+
+    def _answer(self, call: IncomingCall) -> object:
+        reply = self._handler(call)
+        if not isinstance(reply, Iterator):
+            return reply
+        with contextlib.closing(reply) if isinstance(reply, Generator) else NO_SCOPE:
+            for part in reply:
+                call.send(part)
+        return None
+
+    def _work(self, job: IncomingJob) -> object:
+        with _attempts.until_asleep(job):
+            return self._handler(job)
+        return None
+
+
+async def _keep_slot(thread_ended: asyncio.Future[Any]) -> None:
+    """Keeps a cancelled task, and so its slot, until its thread or its gateway has ended."""
+    gateway = _services.serving_gateway.get(None)
+    ends = [thread_ended, gateway.ended] if gateway else [thread_ended]
+    while not any(end.done() for end in ends):
+        with contextlib.suppress(CancelledError):
+            await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)

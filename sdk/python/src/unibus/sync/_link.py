@@ -1,0 +1,115 @@
+"""Gives each process that uses a blocking bus a gateway of its own."""
+
+from __future__ import annotations
+
+import asyncio
+import atexit
+import contextvars
+import os
+import threading
+from collections.abc import Awaitable, Callable
+from typing import TypeVar
+
+from .._connection import Connection, Settings
+from .._errors import GatewayError
+from .._services import GRACE_SECONDS
+from .._wire import Json
+from ._waits import this_thread, wait_on
+
+_T = TypeVar("_T")
+
+
+class _LoopThread:
+    """The event loop of all blocking buses. It lasts as long as its process, so no wait can outlast it."""
+
+    _loop: asyncio.AbstractEventLoop | None
+
+    def __init__(self) -> None:
+        self._forget()
+        os.register_at_fork(after_in_child=self._forget)
+
+    def loop(self) -> asyncio.AbstractEventLoop:
+        with self._lock:
+            if self._loop is None:
+                loop = asyncio.new_event_loop()
+                threading.Thread(target=loop.run_forever, name="unibus", daemon=True).start()
+                self._loop = loop
+            return self._loop
+
+    def started(self) -> asyncio.AbstractEventLoop | None:
+        return self._loop
+
+    def _forget(self) -> None:
+        """Does not close an inherited loop, whose selector is still the parent's."""
+        self._lock = threading.RLock()
+        self._loop = None
+        this_thread.handler = None
+
+
+_thread = _LoopThread()
+
+
+class BlockingLink:
+    """A `Link` whose coroutines block. Only the loop's thread starts gateways, so a fork finds no lock taken."""
+
+    def __init__(self, settings: Settings) -> None:
+        self.settings = settings
+        self._starts: dict[asyncio.AbstractEventLoop, asyncio.Task[Connection]] = {}
+        self._closed = False
+        try:
+            self.hello = self.on_loop(lambda connection: connection.hello)
+        except BaseException:
+            self._close()
+            raise
+        atexit.register(self._close)
+
+    async def request(self, method: str, params: Json) -> Json:
+        return self._wait(lambda connection: connection.request(method, params))
+
+    def on_loop(self, work: Callable[[Connection], _T]) -> _T:
+        async def call(connection: Connection) -> _T:
+            return work(connection)
+
+        return self._wait(call)
+
+    async def until_closed(self) -> None:
+        self._wait(Connection.until_closed)
+
+    async def close(self, grace: float) -> None:
+        self._close(grace)
+
+    def _wait(self, work: Callable[[Connection], Awaitable[_T]]) -> _T:
+        async def connected() -> _T:
+            return await work(await self._connection())
+
+        return wait_on(_thread.loop(), connected, this_thread.pending_cancellation())
+
+    async def _connection(self) -> Connection:
+        loop = asyncio.get_running_loop()
+        start = self._starts.get(loop)
+        if not self._closed and (start is None or _has_failed(start)):
+            start = self._starts[loop] = contextvars.Context().run(loop.create_task, Connection.start(self.settings))
+        if start and not start.done():
+            await asyncio.wait([start])
+        if start is None or start.cancelled():
+            raise GatewayError("closed", "the bus is closed")
+        return start.result()
+
+    def _close(self, grace: float = GRACE_SECONDS) -> None:
+        closer = this_thread.handler_task()
+
+        async def close() -> None:
+            if start := self._starts.get(asyncio.get_running_loop()):
+                start.cancel()
+                await asyncio.wait([start])
+                if not _has_failed(start):
+                    await start.result().close(grace, closer)
+
+        self._closed = True
+        if loop := _thread.started():  # a forked child may never have used the bus
+            wait_on(loop, close)
+        atexit.unregister(self._close)
+
+
+def _has_failed(start: asyncio.Task[Connection]) -> bool:
+    return start.done() and (start.cancelled() or start.exception() is not None)

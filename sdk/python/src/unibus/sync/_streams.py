@@ -1,0 +1,74 @@
+"""Streams that block their reader."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from types import TracebackType
+from typing import Any, TypeVar
+
+from .. import _streams
+from .._values import Content, Instance
+from ._twins import _LoopBound, blocking
+
+_T = TypeVar("_T")
+_StreamT = TypeVar("_StreamT", bound="Stream[Any]")
+
+
+class Stream(_LoopBound[_streams.Stream[_T]]):
+    """Values for one reader at a time, collected from the moment the stream is made. Any thread may close it.
+
+    A stream ends with its ``with`` block, or, without one, when its ``for`` loop is left.
+    """
+
+    def __init__(self, twin: _streams.Stream[_T]) -> None:
+        super().__init__(twin, twin._gateway.home)
+        if not isinstance(twin, _streams.ReplyStream):  # a call may have to wait until this thread has read earlier ones
+            self._run(lambda: twin)
+
+    def __enter__(self: _StreamT) -> _StreamT:
+        self._run(self._twin.__aenter__)
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> None:
+        self._end(lambda: self._twin.__aexit__(kind, error, traceback))
+
+    def __iter__(self) -> Iterator[_T]:
+        return self if self._twin._in_block else self._until_left()
+
+    def __next__(self) -> _T:
+        return self.next()
+
+    def next(self, timeout: float | None = None) -> _T:
+        """Returns the next value like ``next(stream)``. After `timeout` seconds it raises `TimeoutError`, and the stream stays open."""
+        try:
+            return self._twin._parse(self._run(lambda: self._twin._reader.take(timeout)))
+        except StopAsyncIteration:
+            raise StopIteration from None
+
+    def close(self) -> None:
+        """Ends the stream, without confirming the last message."""
+        self._end(self._twin.aclose)
+
+    def _until_left(self) -> Iterator[_T]:
+        try:
+            yield from iter(self.next, None)
+        finally:
+            self._twin._gateway.abandon(self._twin._exchange)
+
+
+class ReplyStream(Stream[Content]):
+    """The parts of a reply as they come. Ending the stream early cancels the call."""
+
+    _twin: _streams.ReplyStream
+
+    @property
+    def worker(self) -> Instance | None:
+        """The instance that has answered, once the reply is complete."""
+        return self._twin.worker
+
+
+class Call(ReplyStream):
+    """A call in which both sides send parts. If the worker answers meanwhile, read in turn or on another thread."""
+
+    send = blocking(_streams.Call.send)
+    finish = blocking(_streams.Call.finish)
