@@ -140,7 +140,23 @@ class WaitingTest(BusTest):
             self.assertLess((await anext(last)).json(), 99.5)
 
 
-class DrainTest(BusTest):
+class RunTest(BusTest):
+    @asynchronous
+    async def test_run_raises_the_error_of_the_last_service(self) -> None:
+        (first, bobs_first), (second, bobs_second) = await self.shared_room(), await self.shared_room()
+        service = await bobs_first.serve("first", tell_span)
+        await bobs_second.serve("second", tell_span)
+        running = asyncio.create_task(self.bob.run())
+        with self.assertLogs("unibus", "ERROR"):
+            await first.remove(self.bob.endpoint)
+            with self.fails("removed"):
+                await service.run()
+            await self.bob.rooms()
+            self.assertFalse(running.done())
+            await second.remove(self.bob.endpoint)
+            with self.fails("removed"):
+                await running
+
     @asynchronous
     async def test_sigterm_lets_jobs_finish_and_hands_the_rest_back(self) -> None:
         queue, bobs = await self.shared_room(queue=True)

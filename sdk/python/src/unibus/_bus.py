@@ -156,6 +156,8 @@ class Bus:
     async def run(self, *, drain: float | None = None) -> None:
         """Waits until the bus is closed, while its services work. Raises `GatewayError` if the gateway dies.
 
+        If the last service ends with an error such as ``removed``, this raises it once no handler runs and no stream listens.
+
         With `drain`, SIGTERM closes the bus: its services take nothing new, and running handlers get that many seconds.
         This needs the main thread. A further SIGTERM changes nothing.
         """

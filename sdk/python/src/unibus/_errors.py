@@ -19,6 +19,8 @@ class UnibusError(Exception):
         self._accepted: list[dict[str, Any]] = []
 
     def __str__(self) -> str:
+        if f"{self.code}]" in self.message or f"{self.code})" in self.message:
+            return self.message
         return f"{self.message} [{self.code}]"
 
 

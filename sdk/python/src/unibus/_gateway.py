@@ -56,6 +56,8 @@ class Gateway:
         self._open_bytes = 0
         self._open_streams = 0
         self._limits = {"line_bytes": 1024, "requests": 4, "request_bytes": 4096, "streams": 0}  # enough for hello
+        self._service_error: UnibusError | None = None
+        self._run_may_end = asyncio.Event()
         self._failure: GatewayError | None = None
 
     async def start(self, command: Sequence[str]) -> Json:
@@ -81,8 +83,13 @@ class Gateway:
         self._process.kill()
 
     async def until_closed(self) -> None:
+        """Also raises the error that has ended the last service, once no handler runs and nothing else listens."""
         self.home.check()
-        await asyncio.wait([self.ended])
+        while not self.ended.done():
+            if self._service_error and not (self._failure or self._incoming or self._has_listeners()):
+                raise copy.copy(self._service_error)
+            self._run_may_end.clear()
+            await self._run_may_end.wait()
         if self._failure and self._failure.code != "closed":
             raise copy.copy(self._failure)
 
@@ -145,6 +152,8 @@ class Gateway:
     def release(self, exchange: Exchange) -> None:
         self._incoming.pop(exchange.id, None)
         self._write_from(self._calls)
+        if self._service_error:
+            self._run_may_end.set()
 
     def acknowledge(self, exchange: Exchange, seq: int) -> None:
         self._process.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
@@ -171,6 +180,9 @@ class Gateway:
     def _cancel_abandoned(self) -> None:
         while self._abandoned:
             self.cancel(self._abandoned.popleft())
+
+    def _has_listeners(self) -> bool:
+        return any(each.method in _LISTENERS for each in itertools.chain(self._open.values(), self._requests))
 
     def _queue_of(self, exchange: Exchange) -> deque[Exchange]:
         return self._parts if exchange.method in _PARTS else self._calls if exchange.method == "call" else self._requests
@@ -252,6 +264,10 @@ class Gateway:
             self._open_bytes -= exchange.size
             self._open_streams -= exchange.method in _STREAMS
             self._opening.discard(exchange.id)
+        if exchange.method in _LISTENERS:
+            if exchange.method in ("serve", "work") and (exchange.opened or not exchange.awaited):
+                self._service_error = None if exchange.cancelled else error
+            self._run_may_end.set()
         if error:
             exchange.fail(error)
         else:
@@ -266,3 +282,4 @@ class Gateway:
             exchange.fail(self._failure)
         if not self.ended.done():
             self.ended.set_result(None)
+        self._run_may_end.set()

@@ -53,17 +53,23 @@ def payload(content: values.Payload | None, json: object = values.ABSENT) -> Jso
     return {"data": base64.b64encode(content).decode()}
 
 
+def _number(seconds: float) -> float:
+    if not hasattr(seconds, "__float__"):
+        raise TypeError(f"a duration is a number of seconds, such as 600, not {seconds!r}")
+    return seconds
+
+
 def millis(seconds: float | None) -> int | None:
     if seconds is None:
         return None
-    if not 0 <= seconds < math.inf:
+    if not 0 <= _number(seconds) < math.inf:
         raise ValueError(f"a duration is a finite number of seconds from 0 on, not {seconds}")
     return math.ceil(seconds * 1000)
 
 
 def timeout(seconds: float | None) -> int | None:
     """Converts a time-out, which the gateway would take for none if it were 0."""
-    return None if seconds is None else millis(max(seconds, 0.001))
+    return None if seconds is None else millis(max(_number(seconds), 0.001))
 
 
 def strings(items: Iterable[str] | None) -> list[str] | None:
