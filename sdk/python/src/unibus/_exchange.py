@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import copy
 import os
+import weakref
 from collections import deque
 from collections.abc import Callable
 
@@ -17,11 +18,8 @@ class Home:
 
     def __init__(self) -> None:
         self.loop = asyncio.get_running_loop()
-        self._pid = os.getpid()
-
-    @property
-    def forked(self) -> bool:
-        return os.getpid() != self._pid
+        self.forked = False
+        _homes.add(self)
 
     def check(self) -> None:
         if self.forked:
@@ -30,6 +28,17 @@ class Home:
         # A program may make streams and services between two runs of its loop.
         if running is not self.loop and (running or self.loop.is_running() or self.loop.is_closed()):
             raise RuntimeError("this bus belongs to another event loop: connect on this loop, or use unibus.sync.connect()")
+
+
+_homes: weakref.WeakSet[Home] = weakref.WeakSet()
+
+
+def _mark_forked() -> None:
+    for home in _homes:
+        home.forked = True
+
+
+os.register_at_fork(after_in_child=_mark_forked)
 
 
 class Exchange:
