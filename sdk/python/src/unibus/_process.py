@@ -69,7 +69,13 @@ class GatewayProcess(asyncio.SubprocessProtocol):
             self._input, _ = await self._loop.connect_write_pipe(asyncio.Protocol, pipe)
             # In a session of its own the gateway gets no Ctrl-C from the terminal, so the program can still use it while it ends.
             await self._loop.subprocess_exec(
-                lambda: self, *command, stdin=theirs, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True
+                lambda: self,
+                *command,
+                stdin=theirs,
+                stdout=subprocess.PIPE,
+                stderr=subprocess.PIPE,
+                start_new_session=True,
+                env={**os.environ, "GATEWAY_IGNORE_SIGNALS": "1"},
             )
         except OSError as error:
             raise GatewayError(

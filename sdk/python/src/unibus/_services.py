@@ -119,7 +119,7 @@ class Service:
         self._owner = owner
         self._context = contextvars.copy_context()
         self._context.run(serving_gateway.set, gateway)
-        self._tasks: set[asyncio.Task[None]] = set()
+        self._tasks: dict[asyncio.Task[None], Exchange] = {}
         self._exchange = gateway.begin(method, offer)
         self._exchange.on_item = self._on_item
         self._exchange.on_error = self._on_error
@@ -153,25 +153,27 @@ class Service:
         spared = {closer}  # a handler may close its own service
         try:
             await self._gateway.end(self._exchange)
-            if running := self._tasks - spared:
+            if running := self._tasks.keys() - spared:
                 await asyncio.wait(running, timeout=grace)
         finally:
-            for task in self._tasks - spared:
+            for task in self._tasks.keys() - spared:
                 task.cancel()
-        if running := self._tasks - spared:
+        if running := self._tasks.keys() - spared:
             await asyncio.wait(running, timeout=GRACE_SECONDS)
+        for task in self._tasks.keys() - spared:  # such as a thread that is stuck in I/O
+            self._gateway.cancel(self._tasks[task])
 
     def _on_item(self, item: Json) -> None:
         incoming = self._gateway.adopt(item["stream"])
         task = self._context.run(asyncio.create_task, self._serve(incoming, item), name=f"unibus {self.name} {incoming.id}")
         incoming.on_error = lambda _: task.cancel()
-        self._tasks.add(task)
+        self._tasks[task] = incoming
         task.add_done_callback(lambda _: self._on_done(task, incoming))
 
     def _on_done(self, task: asyncio.Task[None], incoming: Exchange) -> None:
         self._gateway.cancel(incoming)  # no effect after a finish
         self._gateway.release(incoming)
-        self._tasks.discard(task)
+        del self._tasks[task]
         self._retire()
 
     def _on_error(self, error: UnibusError) -> None:

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import java.io.ByteArrayInputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -156,6 +157,38 @@ final class WaitingCallsTest {
         assertThat(outcomes(ahead, 3)).containsOnly("ok");
         time.pass(Duration.ofSeconds(5));
         assertThat(runs).isEqualTo(texts(alice, 4));
+    }
+
+    @Test
+    void lastingOverloadWastesNoSlot() {
+        serve(bob, 1);
+        List<CompletableFuture<CallReply>> calls = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            calls.add(alice.in(room).requestAsync(WORK.timeout(Duration.ofSeconds(5))));
+            time.pass(Duration.ofMillis(250));
+        }
+
+        assertThat(outcomes(calls, 6)).filteredOn("ok"::equals).hasSizeGreaterThanOrEqualTo(50);
+    }
+
+    @Test
+    void callsPassOverAWorkerThatDoesNotAllowThem() {
+        serve(bob, 1);
+        assertThat(outcomes(burst(alice, 1), 2)).containsOnly("ok");
+        var unused = carol.in(room).serve(ServiceOffer.named("work").allow(bob.endpoint()), call -> {});
+
+        assertThat(outcomes(burst(alice, 10), 11)).containsOnly("ok");
+    }
+
+    @Test
+    void anUploadWaitsWithItsCall() {
+        ByteArrayInputStream body = new ByteArrayInputStream(new byte[2 << 20]);
+        var call = alice.in(room).requestAsync(WORK.body(body));
+        time.pass(Duration.ofSeconds(5));
+        assertThat(body.available()).isGreaterThan(3 << 19);
+        serve(bob, 1);
+
+        assertThat(outcomes(List.of(call), 5)).containsOnly("ok");
     }
 
     @Test

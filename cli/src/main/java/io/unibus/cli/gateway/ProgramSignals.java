@@ -17,6 +17,9 @@ import java.util.concurrent.TimeUnit;
 final class ProgramSignals {
     private static final Map<String, Integer> EXIT_CODES = Map.of("HUP", 129, "INT", 130, "TERM", 143);
 
+    /** Set by the packages. Any other program that gives the gateway a group of its own may rely on a signal to end it. */
+    private static final String IGNORE_VARIABLE = "GATEWAY_IGNORE_SIGNALS";
+
     /** The time within which a service manager has sent its signals to all processes. */
     private static final Duration SPREAD = Duration.ofMillis(500);
 
@@ -32,9 +35,9 @@ final class ProgramSignals {
 
     /** Handles the signals for the rest of this process. */
     static void leaveTo(ProgramProcess program) {
-        if (program.hasDetachedGateway()) {
+        if ("1".equals(System.getenv(IGNORE_VARIABLE))) {
             EXIT_CODES.keySet().forEach(name -> ProcessSignals.handle(name, () -> {}));
-        } else {
+        } else if (!program.hasDetachedGateway()) {
             startWitness().map(ProgramSignals::new).ifPresent(ProgramSignals::install);
         }
     }

@@ -42,6 +42,8 @@ final class GatewayProgramIT {
             os.setsid()
             for number in signal.SIGTERM, signal.SIGINT, signal.SIGHUP:
                 signal.signal(number, lambda *_: None)
+            if sys.argv[1] == "true":
+                os.environ["GATEWAY_IGNORE_SIGNALS"] = "1"
             subprocess.run([*sys.argv[2:], "gateway", "--stdio"], start_new_session=sys.argv[1] == "true")
             """;
 

@@ -274,12 +274,15 @@ abstract class CallSide {
     /** Returns whether a part fits into the window. If not, {@link #change} tells when to ask again. */
     final boolean hasSpace(int length) {
         assert clock.lock().isHeld();
-        awaitsSpace = !out.hasSpace(length);
+        awaitsSpace = !out.hasSpace(length) || !mayHold(length);
         if (awaitsSpace && route != null) {
             wake(); // a reply may be held back
         }
         return !awaitsSpace;
     }
+
+    /** Returns whether the side takes a further part that fits into the window. */
+    boolean mayHold(int length) { return true; }
 
     /** Returns the event of the next change that a thread of the program may wait for. */
     final CompletableFuture<Boolean> change() {

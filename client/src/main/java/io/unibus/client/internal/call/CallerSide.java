@@ -22,6 +22,9 @@ final class CallerSide extends CallSide {
     /** Bounds a search in which workers keep coming and going. */
     private static final int MOST_ATTEMPTS = 256;
 
+    /** The parts that a call takes from its program while it waits in a line. Further ones wait for the worker. */
+    private static final int WAITING_BYTES = 4 << 10;
+
     /** The progress of the current attempt. An unanswered opening is due again with each probe. */
     private enum State {
         SEEKING,
@@ -47,6 +50,7 @@ final class CallerSide extends CallSide {
     /** The time until which it seeks after it has left a worker that may only be changing its node. */
     private long seeksUntil;
 
+    private boolean wasDenied;
     private int attempts;
     private int openings;
     private long firstFrame;
@@ -116,8 +120,20 @@ final class CallerSide extends CallSide {
         worker = Optional.of(chosen);
         workerInfo = Optional.of(chosen.info());
         attempts++;
+wasDenied = false;
         state = State.OPENING_DUE;
         wake();
+        signal();
+    }
+
+    @Override
+    boolean mayHold(int length) {
+        return state != State.SEEKING || !waits() || out.heldBytes() + length <= WAITING_BYTES;
+    }
+
+    /** Returns whether the last worker does not serve this member. */
+    boolean wasDenied() {
+        return wasDenied;
     }
 
     @Override
@@ -169,7 +185,8 @@ final class CallerSide extends CallSide {
         }
         CallException error = new CallException(end.code(), end.text());
         boolean isRefusal = end.code().equals(CallException.BUSY) || end.code().equals(CallException.UNKNOWN_SERVICE);
-        if (isRefusal && end.number() == 1) {
+        wasDenied = end.code().equals(CallException.NOT_ALLOWED);
+        if ((isRefusal || (wasDenied && waits())) && end.number() == 1) {
             moveOn(error);
         } else {
             end(Optional.of(error.ran() == CallException.Ran.NO ? mayHaveRun().orElse(error) : error));
@@ -204,7 +221,10 @@ final class CallerSide extends CallSide {
         CallException error = new CallException(
                 CallException.PEER_LOST, "the worker of " + request.service() + " does not answer any more");
         worker.ifPresent(instance -> instance.suspect(true));
-        if (openings == 0) {
+        if (openings == 0 && waits()) {
+ detach(call -> Optional.empty());
+ seekAgain();
+} else if (openings == 0) {
             abort(withoutWorker(false));
         } else if (mayRepeat()) {
             detach(call -> Optional.of(new CallMessage.Cancel(call, CallException.PEER_LOST)));

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.call;
 
+import java.util.HashSet;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.presence.InstanceRoster;
 import io.unibus.client.internal.presence.KnownInstance;
@@ -28,7 +29,9 @@ final class WaitingLine {
 
     private static final long LONGEST_PAUSE = Duration.ofSeconds(30).toNanos();
 
-    private record Place(CallerSide call, long number, long bytes) {}
+    private record Place(CallerSide call, long number, long bytes, long since) {}
+
+    private record Started(WorkerSeat seat, long at) {}
 
     private final PresenceClock clock;
     private final InstanceRoster roster;
@@ -41,8 +44,14 @@ final class WaitingLine {
     private final NavigableSet<Place> waiting = new TreeSet<>(Comparator.comparingLong(Place::number));
     private final NavigableSet<Place> byDeadline = new TreeSet<>(
             Comparator.<Place>comparingLong(place -> place.call().deadline).thenComparingLong(Place::number));
-    private final Map<CallerSide, WorkerSeat> started = new HashMap<>();
+    private final Map<CallerSide, Started> started = new HashMap<>();
     private final Map<KnownInstance, WorkerSeat> seats = new LinkedHashMap<>();
+
+    /** The workers that do not serve this member. They are asked again once the line was empty. */
+    private final Set<KnownInstance> denying = new HashSet<>();
+
+    /** The moving average of the time from the start of a call to its reply. */
+    private long usualTime;
 
     private long lastNumber;
     private long waitingBytes;
@@ -69,16 +78,17 @@ final class WaitingLine {
 
     /** Adds a new call at the end, or one that a worker has not taken at its old place. */
     void add(CallerSide call) {
-        WorkerSeat seat = started.remove(call);
-        if (seat != null) {
-            seat.refused();
+Started before = started.remove(call);
+if (before != null) {
+before.seat().refused();
+if (call.wasDenied()) { denying.add(before.seat().worker); }
         } else if (waiting.size() >= MOST_CALLS || waitingBytes >= MOST_BYTES) {
             call.abort(new CallException(
                     CallException.BUSY,
                     "100000 calls or 64 MiB wait for " + service + " already: make fewer at once, or submit jobs"));
             return;
         }
-        Place place = places.computeIfAbsent(call, first -> new Place(call, ++lastNumber, call.out.heldBytes()));
+        Place place = places.computeIfAbsent(call, first -> new Place(call, ++lastNumber, call.out.heldBytes(), clock.now()));
         waiting.add(place);
         byDeadline.add(place);
         waitingBytes += place.bytes();
@@ -88,8 +98,13 @@ final class WaitingLine {
     /** Forgets a call that is over. */
     void ended(CallerSide call) {
         Optional.ofNullable(places.remove(call)).ifPresent(this::stopWaiting);
-        Optional.ofNullable(started.remove(call)).ifPresent(WorkerSeat::ended);
         usedAt = clock.now();
+Started run = started.remove(call);
+if (run != null) {
+run.seat().ended();
+usualTime += call.failure().isEmpty() ? (usedAt - run.at() - usualTime) / (usualTime == 0 ? 1 : 8) : 0;
+}
+if (places.isEmpty()) { denying.clear(); }
         review();
     }
 
@@ -122,18 +137,28 @@ final class WaitingLine {
     }
 
     private CallException timeOutOf(CallerSide call) {
-        CallException error = call.withoutWorker(canAsk.getAsBoolean());
-        return error.ran() != CallException.Ran.NO || (seats.isEmpty() && !call.wasBusy())
-                ? error
-                : new CallException(
-                        CallException.BUSY,
-                        "no worker of " + service
-                                + " had a free slot within the time-out: add workers, or wait longer");
+        return seats.isEmpty() && !call.wasBusy() ? call.withoutWorker(canAsk.getAsBoolean())
+                : unlessRun(call, CallException.BUSY, "no worker of " + service + " had a free slot in time: add workers, or wait longer");
+    }
+
+    /** Returns an error that denies a run, unless an idempotent call has lost an earlier worker. */
+    private static CallException unlessRun(CallerSide call, String code, String text) {
+        CallException earlier = call.withoutWorker(true);
+        return earlier.ran() == CallException.Ran.NO ? new CallException(code, text) : earlier;
+    }
+
+    /** Returns whether a call would only waste a slot. Under lasting overload, each would otherwise start just before its deadline. */
+    private boolean isTooLate(Place place, long now) {
+        long needed = usualTime * 3 / 2;
+        return place.call().deadline - now < Math.min(needed, now - place.since()) && byDeadline.last().call().deadline - now > needed;
     }
 
     private void findWorkers(CallerSide call, long now) {
         Set<KnownInstance> workers = new LinkedHashSet<>(roster.present());
         workers.removeIf(instance -> !call.accepts(instance));
+        if (workers.removeAll(denying) && workers.isEmpty()) {
+            List.copyOf(waiting).forEach(place -> place.call().abort(unlessRun(place.call(), CallException.NOT_ALLOWED, "no worker offers " + service + " to this member")));
+        }
         seats.values().stream().filter(seat -> !workers.contains(seat.worker)).forEach(seat -> seat.waitFor(0, now));
         seats.keySet().retainAll(workers);
         workers.forEach(worker -> seats.computeIfAbsent(
@@ -162,9 +187,11 @@ final class WaitingLine {
                 return;
             }
             Place next = waiting.first();
-            if (seat.start(next.call())) {
+            if (isTooLate(next, now)) {
+ next.call().abort(timeOutOf(next.call()));
+} else if (seat.start(next.call())) {
                 stopWaiting(next);
-                started.put(next.call(), seat);
+                started.put(next.call(), new Started(seat, now));
                 seats.remove(seat.worker);
                 seats.put(seat.worker, seat);
             }
