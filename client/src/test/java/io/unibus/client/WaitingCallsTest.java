@@ -1,6 +1,5 @@
 package io.unibus.client;
 
-import java.io.ByteArrayInputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.MessageType;
+import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

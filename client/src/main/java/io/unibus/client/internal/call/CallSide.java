@@ -282,7 +282,9 @@ abstract class CallSide {
     }
 
     /** Returns whether the side takes a further part that fits into the window. */
-    boolean mayHold(int length) { return true; }
+    boolean mayHold(int length) {
+        return true;
+    }
 
     /** Returns the event of the next change that a thread of the program may wait for. */
     final CompletableFuture<Boolean> change() {

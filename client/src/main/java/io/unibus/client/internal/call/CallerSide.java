@@ -120,7 +120,7 @@ final class CallerSide extends CallSide {
         worker = Optional.of(chosen);
         workerInfo = Optional.of(chosen.info());
         attempts++;
-wasDenied = false;
+        wasDenied = false;
         state = State.OPENING_DUE;
         wake();
         signal();
@@ -222,9 +222,9 @@ wasDenied = false;
                 CallException.PEER_LOST, "the worker of " + request.service() + " does not answer any more");
         worker.ifPresent(instance -> instance.suspect(true));
         if (openings == 0 && waits()) {
- detach(call -> Optional.empty());
- seekAgain();
-} else if (openings == 0) {
+            detach(call -> Optional.empty());
+            seekAgain();
+        } else if (openings == 0) {
             abort(withoutWorker(false));
         } else if (mayRepeat()) {
             detach(call -> Optional.of(new CallMessage.Cancel(call, CallException.PEER_LOST)));

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.call;
 
-import java.util.HashSet;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.presence.InstanceRoster;
 import io.unibus.client.internal.presence.KnownInstance;
@@ -9,6 +8,7 @@ import io.unibus.client.internal.presence.PresenceClock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -78,17 +78,20 @@ final class WaitingLine {
 
     /** Adds a new call at the end, or one that a worker has not taken at its old place. */
     void add(CallerSide call) {
-Started before = started.remove(call);
-if (before != null) {
-before.seat().refused();
-if (call.wasDenied()) { denying.add(before.seat().worker); }
+        Started before = started.remove(call);
+        if (before != null) {
+            before.seat().refused();
+            if (call.wasDenied()) {
+                denying.add(before.seat().worker);
+            }
         } else if (waiting.size() >= MOST_CALLS || waitingBytes >= MOST_BYTES) {
             call.abort(new CallException(
                     CallException.BUSY,
                     "100000 calls or 64 MiB wait for " + service + " already: make fewer at once, or submit jobs"));
             return;
         }
-        Place place = places.computeIfAbsent(call, first -> new Place(call, ++lastNumber, call.out.heldBytes(), clock.now()));
+        Place place =
+                places.computeIfAbsent(call, first -> new Place(call, ++lastNumber, call.out.heldBytes(), clock.now()));
         waiting.add(place);
         byDeadline.add(place);
         waitingBytes += place.bytes();
@@ -99,12 +102,14 @@ if (call.wasDenied()) { denying.add(before.seat().worker); }
     void ended(CallerSide call) {
         Optional.ofNullable(places.remove(call)).ifPresent(this::stopWaiting);
         usedAt = clock.now();
-Started run = started.remove(call);
-if (run != null) {
-run.seat().ended();
-usualTime += call.failure().isEmpty() ? (usedAt - run.at() - usualTime) / (usualTime == 0 ? 1 : 8) : 0;
-}
-if (places.isEmpty()) { denying.clear(); }
+        Started run = started.remove(call);
+        if (run != null) {
+            run.seat().ended();
+            usualTime += call.failure().isEmpty() ? (usedAt - run.at() - usualTime) / (usualTime == 0 ? 1 : 8) : 0;
+        }
+        if (places.isEmpty()) {
+            denying.clear();
+        }
         review();
     }
 
@@ -137,8 +142,12 @@ if (places.isEmpty()) { denying.clear(); }
     }
 
     private CallException timeOutOf(CallerSide call) {
-        return seats.isEmpty() && !call.wasBusy() ? call.withoutWorker(canAsk.getAsBoolean())
-                : unlessRun(call, CallException.BUSY, "no worker of " + service + " had a free slot in time: add workers, or wait longer");
+        return seats.isEmpty() && !call.wasBusy()
+                ? call.withoutWorker(canAsk.getAsBoolean())
+                : unlessRun(
+                        call,
+                        CallException.BUSY,
+                        "no worker of " + service + " had a free slot in time: add workers, or wait longer");
     }
 
     /** Returns an error that denies a run, unless an idempotent call has lost an earlier worker. */
@@ -150,14 +159,20 @@ if (places.isEmpty()) { denying.clear(); }
     /** Returns whether a call would only waste a slot. Under lasting overload, each would otherwise start just before its deadline. */
     private boolean isTooLate(Place place, long now) {
         long needed = usualTime * 3 / 2;
-        return place.call().deadline - now < Math.min(needed, now - place.since()) && byDeadline.last().call().deadline - now > needed;
+        return place.call().deadline - now < Math.min(needed, now - place.since())
+                && byDeadline.last().call().deadline - now > needed;
     }
 
     private void findWorkers(CallerSide call, long now) {
         Set<KnownInstance> workers = new LinkedHashSet<>(roster.present());
         workers.removeIf(instance -> !call.accepts(instance));
         if (workers.removeAll(denying) && workers.isEmpty()) {
-            List.copyOf(waiting).forEach(place -> place.call().abort(unlessRun(place.call(), CallException.NOT_ALLOWED, "no worker offers " + service + " to this member")));
+            List.copyOf(waiting)
+                    .forEach(place -> place.call()
+                            .abort(unlessRun(
+                                    place.call(),
+                                    CallException.NOT_ALLOWED,
+                                    "no worker offers " + service + " to this member")));
         }
         seats.values().stream().filter(seat -> !workers.contains(seat.worker)).forEach(seat -> seat.waitFor(0, now));
         seats.keySet().retainAll(workers);
@@ -188,8 +203,8 @@ if (places.isEmpty()) { denying.clear(); }
             }
             Place next = waiting.first();
             if (isTooLate(next, now)) {
- next.call().abort(timeOutOf(next.call()));
-} else if (seat.start(next.call())) {
+                next.call().abort(timeOutOf(next.call()));
+            } else if (seat.start(next.call())) {
                 stopWaiting(next);
                 started.put(next.call(), new Started(seat, now));
                 seats.remove(seat.worker);
