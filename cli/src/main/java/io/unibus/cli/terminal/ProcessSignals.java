@@ -1,7 +1,6 @@
 package io.unibus.cli.terminal;
 
 import java.lang.reflect.Proxy;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -9,8 +8,6 @@ import org.slf4j.LoggerFactory;
  * the unsupported package {@code sun.misc}.
  */
 public final class ProcessSignals {
-    private static final Logger log = LoggerFactory.getLogger(ProcessSignals.class);
-
     private ProcessSignals() {}
 
     /**
@@ -30,7 +27,9 @@ public final class ProcessSignals {
             signal.getMethod("handle", signal, handler)
                     .invoke(null, signal.getConstructor(String.class).newInstance(name), runsAction);
         } catch (ReflectiveOperationException e) {
-            log.debug("SIG{} cannot be handled on this platform, and ends the process", name, e);
+            // Not a constant, since starting the log would delay each gateway.
+            LoggerFactory.getLogger(ProcessSignals.class)
+                    .debug("SIG{} cannot be handled on this platform, and ends the process", name, e);
         }
     }
 }

@@ -150,8 +150,12 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
      * describe the others, and get all.
      */
     static CommandLine commandLineFor(String... args) {
+        // Picocli would look for Groovy, and load converters for types that no option has.
+        System.setProperty("picocli.disable.closures", "true");
+        System.setProperty("picocli.converters.excludes", "java.sql.*");
         List<Class<?>> named = Stream.concat(COMMANDS.stream(), Stream.of(TestNodeCommand.class))
                 .filter(command -> args.length > 0 && nameOf(command).equals(args[0]))
+                .limit(1)
                 .filter(command -> command != HelpCommand.class && command != CompletionCommand.class)
                 .toList();
         return named.isEmpty() ? commandLine() : commandLine(named);
