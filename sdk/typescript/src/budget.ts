@@ -1,3 +1,4 @@
+import { Fifo } from './fifo.js';
 import { type Deferred, deferred } from './waiting.js';
 
 /** A request that takes up room in the gateway from its start to its response. */
@@ -10,11 +11,8 @@ export interface Claim {
 export class Budget {
   readonly #maxCount: number;
   readonly #maxBytes: number;
-  readonly #waiting = new Set<Claim>();
+  readonly #waiting = new Fifo<Claim>();
   readonly #started = new Set<Claim>();
-  /** Lives as long as the set: a new iterator would step over each deleted entry again, which makes a long queue quadratic. */
-  readonly #order = this.#waiting.values();
-  #first: Claim | undefined;
   #bytes = 0;
   #drained: Deferred<void> | undefined;
 
@@ -30,30 +28,23 @@ export class Budget {
 
   /** Forgets a claim, whether it has started or not. */
   remove(claim: Claim): void {
-    this.#dequeue(claim);
+    this.#waiting.delete(claim);
     if (this.#started.delete(claim)) this.#bytes -= claim.bytes;
     this.#admit();
   }
 
   /** Resolves when no claim waits. */
   async drained(): Promise<void> {
-    if (this.#waiting.size === 0) return;
+    if (!this.#waiting.first) return;
     this.#drained ??= deferred();
     await this.#drained.promise;
   }
 
-  #dequeue(claim: Claim): void {
-    this.#waiting.delete(claim);
-    if (this.#first === claim) this.#first = undefined;
-  }
-
   #admit(): void {
-    while (this.#waiting.size > 0) {
-      this.#first ??= this.#order.next().value as Claim;
-      const claim = this.#first;
+    for (let claim = this.#waiting.first; claim; claim = this.#waiting.first) {
       const fits = this.#started.size < this.#maxCount && this.#bytes + claim.bytes <= this.#maxBytes;
       if (!fits && this.#started.size > 0) return;
-      this.#dequeue(claim);
+      this.#waiting.delete(claim);
       this.#started.add(claim);
       this.#bytes += claim.bytes;
       claim.start();

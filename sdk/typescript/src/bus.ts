@@ -5,7 +5,7 @@ import { type Policy, Room } from './room.js';
 import { type ErrorListener, Services } from './services.js';
 import { RequestedStream, type Stream } from './streams.js';
 import type { Abortable, BusEvent, CreateRoomOptions, Invitation, InvitationString, InvitationStringOptions, RoomInfo } from './types.js';
-import { onAbort } from './waiting.js';
+import { deferred, onAbort } from './waiting.js';
 
 /** How long a gateway that has not connected may take to end. It has nothing to send. */
 const UNCONNECTED_EXIT_MS = 1000;
@@ -131,6 +131,7 @@ export class Bus implements AsyncDisposable {
 
   /**
    * Waits until the bus is closed, which aborting the signal does. Rejects if the gateway dies.
+   * If the last service ends with an error such as `removed`, this rejects with it once no handler runs and no stream listens.
    * With `drainMs`, SIGTERM and SIGINT close the bus too, and closing gives running handlers that time. A second SIGINT ends the program.
    */
   async run({ signal, drainMs }: Abortable & { drainMs?: number | undefined } = {}): Promise<void> {
@@ -142,9 +143,12 @@ export class Bus implements AsyncDisposable {
       process.on('SIGTERM', close).once('SIGINT', close);
     }
     const stopListening = onAbort(signal, close);
+    const failed = deferred();
+    const stopWatching = this.#services.onFailure(failed.reject);
     try {
-      await this.#gateway.ended;
+      await Promise.race([this.#gateway.ended, failed.promise]);
     } finally {
+      stopWatching();
       stopListening();
       process.off('SIGTERM', close).off('SIGINT', close);
     }

@@ -3,15 +3,18 @@ import { LineBatch } from './batch.js';
 import { Budget } from './budget.js';
 import { GatewayError, UnibusError } from './errors.js';
 import { GatewayProcess, type Launch } from './process.js';
+import { WaitingShares } from './shares.js';
 import type { Abortable } from './types.js';
-import { deferred, onAbort, settled } from './waiting.js';
+import { deferred, ignore, onAbort, settled } from './waiting.js';
 import { decode, decodeError, encode, type Fields, isObject, type WireError } from './wire.js';
 
 const PROTOCOL = 1;
 /** How long closing waits for the turn of requests that are still queued. */
 const DRAIN_MS = 10_000;
-/** Other lines are written at once: a program may exit or compute right after a `publish`, `confirm` or `progress`. */
-const BATCHED_METHODS = new Set(['request', 'call', 'finish']);
+/** Other lines are written at once: a program may exit or compute right after a `publish`, `confirm`, `progress` or `finish`. */
+const BATCHED_METHODS = new Set(['request', 'call']);
+/** The gateway's default for `request`. Other calls have no limit by default. */
+const REQUEST_TIMEOUT_MS = 30_000;
 
 export type StreamId = number | string;
 
@@ -56,12 +59,15 @@ interface Line {
 
 /** The JSON-RPC connection. It never stops reading: the gateway's window bounds what each stream holds. */
 export class Gateway {
+  /** Is called when an endless stream has ended. */
+  onListenerEnd: () => void = ignore;
   readonly #process: GatewayProcess;
   readonly #lines = new LineBatch((lines) => this.#process.write(lines));
   readonly #log: Launch['log'];
   readonly #exchanges = new Map<StreamId, Exchange>();
   readonly #ended = deferred();
   #budgets: Partial<Record<Lane, Budget>> = {};
+  #shares: WaitingShares | undefined;
   #lineBytes = Number.POSITIVE_INFINITY;
   #hasQueues = false;
   #lastId = 0;
@@ -87,6 +93,11 @@ export class Gateway {
     return this.#refusal?.code === 'closed';
   }
 
+  /** Says whether an endless stream is open, such as a subscription. */
+  get hasListeners(): boolean {
+    return [...this.#exchanges.values()].some(({ lane }) => lane === 'endless');
+  }
+
   /** Waits until the gateway has connected, and adopts its limits. */
   async hello(options: Abortable): Promise<Hello> {
     const hello = await this.request<Hello>('hello', { ...options });
@@ -100,8 +111,8 @@ export class Gateway {
       request: new Budget((requests - streams) / 2, requestBytes / 4),
       part: new Budget((requests - streams) / 2, requestBytes / 2),
       stream: new Budget(streams * 0.75, requestBytes / 8),
-      ...(hello.waits && { waiting: new Budget(waitingCalls, waitingBytes / 2) }),
     };
+    if (hello.waits) this.#shares = new WaitingShares(waitingCalls, waitingBytes / 2);
     this.#hasQueues = hello.queues ?? false;
     return hello;
   }
@@ -114,7 +125,7 @@ export class Gateway {
 
   /** Refuses waiting calls if the gateway would let them fail as `busy`. */
   checkWaiting(): void {
-    if (this.#budgets.waiting) return;
+    if (this.#shares) return;
     throw new GatewayError('gateway-incompatible', 'This command unibus has no calls that wait: install version 0.3 or newer');
   }
 
@@ -142,7 +153,8 @@ export class Gateway {
     if (this.#refusal) throw this.#refusal;
     if (lane === 'waiting') this.checkWaiting();
     const id = ++this.#lastId;
-    let line = JSON.stringify({ jsonrpc: '2.0', id, method, params: encode(params) });
+    const fields = encode(params);
+    let line = JSON.stringify({ jsonrpc: '2.0', id, method, params: fields });
     const bytes = Buffer.byteLength(line);
     if (bytes > this.#lineBytes) {
       throw new UnibusError(
@@ -151,18 +163,24 @@ export class Gateway {
       );
     }
     const budget = this.#budgets[lane];
-    const exchange = { receiver, lane, isWritten: false, release: () => budget?.remove(claim) };
-    const claim = {
-      bytes,
-      start: () => {
-        exchange.isWritten = true;
-        this.#lines.add(line, !BATCHED_METHODS.has(method));
-        line = '';
-      },
+    const exchange = { receiver, lane, isWritten: false, release: ignore };
+    const start = (remainingMs?: number) => {
+      exchange.isWritten = true;
+      this.#lines.add(remainingMs ? withTimeout(line, remainingMs) : line, !BATCHED_METHODS.has(method));
+      line = '';
     };
     this.#exchanges.set(id, exchange);
-    if (budget) budget.add(claim);
-    else claim.start();
+    if (lane === 'waiting' && this.#shares) {
+      const target = `${fields.room} ${fields.service}`;
+      const timeoutMs = Number(fields.timeout_ms ?? (method === 'request' ? REQUEST_TIMEOUT_MS : 0));
+      exchange.release = this.#shares.add({ target, bytes, timeoutMs, start, fail: (error) => this.forget(id)?.fail(error) });
+    } else if (budget) {
+      const claim = { bytes, start };
+      exchange.release = () => budget.remove(claim);
+      budget.add(claim);
+    } else {
+      start();
+    }
     return id;
   }
 
@@ -175,6 +193,7 @@ export class Gateway {
     const exchange = this.#exchanges.get(id);
     this.#exchanges.delete(id);
     exchange?.release();
+    if (exchange?.lane === 'endless') this.onListenerEnd();
     return exchange?.receiver;
   }
 
@@ -221,6 +240,11 @@ export class Gateway {
       this.forget(id)?.end(result ?? {});
     }
   }
+}
+
+function withTimeout(line: string, timeoutMs: number): string {
+  const request = parse(line);
+  return JSON.stringify({ ...request, params: { ...request.params, ...encode({ timeoutMs }) } });
 }
 
 function parse(text: string): Line {

@@ -1,5 +1,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import process from 'node:process';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { GatewayError } from './errors.js';
@@ -34,7 +35,10 @@ export class GatewayProcess {
 
   constructor({ executable, args, env, log }: Launch, onLine: (line: string) => void) {
     // Detached, so that Ctrl-C reaches only the program, which may still want the bus while it shuts down.
-    const child = spawn(locate(executable), ['gateway', '--stdio', ...args], { env, detached: true });
+    const child = spawn(locate(executable), ['gateway', '--stdio', ...args], {
+      env: { ...(env ?? process.env), GATEWAY_IGNORE_SIGNALS: '1' },
+      detached: true,
+    });
     this.#child = child;
     child.on('error', (cause) => this.#ended.resolve(missing(executable, cause)));
     if (child.pid === undefined) return;

@@ -23,10 +23,21 @@ export class Services {
   readonly #gateway: Gateway;
   readonly #onError: ErrorListener;
   readonly #open = new Set<Service>();
+  readonly #watchers = new Set<(error: unknown) => void>();
+  /** The error of the service that has ended last, if it had one. */
+  #lastError: unknown;
 
   constructor(gateway: Gateway, onError: ErrorListener) {
     this.#gateway = gateway;
     this.#onError = onError;
+    gateway.onListenerEnd = () => this.#tellFailure();
+  }
+
+  /** Tells the error that has ended the last service, once no handler runs and nothing listens. Returns the function that stops watching. */
+  onFailure(watcher: (error: unknown) => void): () => void {
+    this.#watchers.add(watcher);
+    this.#tellFailure();
+    return () => this.#watchers.delete(watcher);
   }
 
   async offer(
@@ -85,14 +96,30 @@ export class Services {
     void idle().then(() => {
       this.#open.delete(service);
       stopListening();
+      this.#tellFailure();
     });
 
     await opened.promise;
-    closed.promise.catch((error) => error instanceof GatewayError || report(error));
+    closed.promise.then(
+      () => {
+        this.#lastError = undefined;
+      },
+      (error) => {
+        this.#lastError = error instanceof GatewayError ? undefined : error;
+        if (this.#lastError) report(error);
+      },
+    );
     return service;
   }
 
   async close(graceMs = GRACE_MS): Promise<void> {
+    this.#watchers.clear();
+    this.#lastError = undefined;
     await Promise.all([...this.#open].map((service) => service.close({ graceMs })));
+  }
+
+  #tellFailure(): void {
+    if (!this.#lastError || this.#open.size > 0 || this.#gateway.hasListeners) return;
+    for (const watcher of this.#watchers) watcher(this.#lastError);
   }
 }

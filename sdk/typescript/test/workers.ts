@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { EventEmitter, once } from 'node:events';
-import { open, sharedRoom, test, texts, until } from './fixture.js';
+import { alice, open, sharedRoom, test, testBus, texts, until } from './fixture.js';
 
 test('thousands of waiting calls keep their order, and hold up nothing else', async () => {
   const [worker, caller] = await sharedRoom('workers.burst');
@@ -69,4 +69,42 @@ test('a client waits by default, and drains at SIGTERM for the time that it chos
   assert.equal((await last).text, 'drained');
   await running;
   assert.deepEqual(process.listeners('SIGTERM'), others);
+});
+
+test('calls beyond the share of a service time out, and leave space for other services', async () => {
+  const [worker, caller] = await sharedRoom('workers.share');
+  const abort = new AbortController();
+  const body = 'x'.repeat(200_000);
+  const options = { wait: true, timeoutMs: 0, signal: abort.signal };
+  const burst = Promise.allSettled(Array.from({ length: 100 }, () => caller.request('absent', body, options)));
+  const held = caller.request('absent', 'held', { wait: true });
+
+  await assert.rejects(caller.request('absent', '', { wait: true, timeoutMs: 20 }), { code: 'busy', ran: 'no' });
+  await using _other = await worker.serve('other', () => 'free');
+  assert.equal((await caller.request('other', body, { wait: true })).text, 'free');
+
+  abort.abort();
+  await burst;
+  await using _absent = await worker.serve('absent', (call) => call.text());
+  assert.equal((await held).text, 'held');
+});
+
+test('run rejects with the error of the last service, once nothing listens', async () => {
+  await using bus = await testBus.connect('dismissed', { log() {}, onError() {} });
+  const owner = await alice.createRoom('workers.removed');
+  await owner.invite(bus.endpoint);
+  const worker = await bus.room(owner.roomId);
+  const service = await worker.serve('echo', () => '');
+  const events = await bus.events();
+  let failure: unknown;
+  const running = bus.run().catch((error) => (failure = error));
+
+  await owner.remove(bus.endpoint);
+  await assert.rejects(service.closed, { code: 'removed' });
+  await bus.rooms();
+  assert.equal(failure, undefined);
+
+  await events.close();
+  await assert.rejects(service.closed, await running);
+  await assert.rejects(bus.run(), { code: 'removed' });
 });
