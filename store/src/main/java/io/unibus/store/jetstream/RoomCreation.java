@@ -77,7 +77,14 @@ final class RoomCreation {
         keys.write(room.roomId(), room.epoch(), keySet, created.keys(), deadline);
         Write write = new Write(record, record.toVerifiedJson(), created.link(), Precondition.ABSENT, expected);
         deadline.check("the creation of room " + room.roomId());
-        return put(write, deadline).map(this::done);
+        try {
+            return put(write, deadline).map(this::done);
+        } catch (StoreUnavailableException e) {
+            if (view.markerRevision(room.subject()) == expected.subject() || deadline.hasPassed()) {
+                throw e;
+            }
+            return create(created, deadline); // another room has had the subject meanwhile, and was deleted
+        }
     }
 
     /**

@@ -214,6 +214,16 @@ final class UnknownOutcomeTest {
     }
 
     @Test
+    void roomWhoseSubjectAnotherHadMeanwhileIsCreated() {
+        plan(ROOM_KEY, FaultyWrites.Fault.LOSE);
+        Subject subject = Subject.defaultFor(ROOM);
+        writes.meanwhile(() ->
+                other.deleteRoom(done(other.createRoom(newRoom(new RoomId("first"), subject, OPEN, BOB, NOW))), NOW));
+        done(store.createRoom(encryptedRoom(ROOM, ALICE)));
+        assertThat(other.findRoom(ROOM)).isPresent();
+    }
+
+    @Test
     void roomWhoseSubjectAnotherTookMeanwhileIsRefused() {
         plan(ROOM_KEY, FaultyWrites.Fault.LOSE);
         Subject subject = Subject.defaultFor(ROOM);
