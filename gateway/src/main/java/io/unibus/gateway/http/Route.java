@@ -25,8 +25,8 @@ public record Route(String method, String path, String operation, Body body, Lis
     private static final String ROOM = "/rooms/{room}";
     private static final String START = "from after ago_ms max_age_ms saved";
     private static final String TARGET = "timeout_ms header workers idempotent wait";
-    private static final String OFFER = "description concurrency allow confirms_end";
-    private static final String JOB = "service lease_ms attempts priority group time_limit_ms backoff_ms header";
+    private static final String OFFER = "description concurrency allow";
+    private static final String JOB = "priority group time_limit_ms backoff_ms header";
 
     /** All routes. */
     public static final List<Route> ALL = List.of(
@@ -52,11 +52,15 @@ public record Route(String method, String path, String operation, Body body, Lis
             get(ROOM + "/page", "page", "before limit"),
             post(ROOM + "/calls/{service}", "call", Body.OPTIONAL_CONTENT, TARGET + " two_way"),
             post(ROOM + "/requests/{service}", "request", Body.OPTIONAL_CONTENT, TARGET),
-            get(ROOM + "/serve/{service}", "serve", OFFER),
+            get(ROOM + "/serve/{service}", "serve", OFFER + " confirms_end"),
             get(ROOM + "/present", "present", ""),
             get(ROOM + "/presence", "presence", ""),
             get(ROOM + "/jobs", "jobs.list", "phases limit"),
-            post(ROOM + "/jobs", "jobs.submit", Body.OPTIONAL_CONTENT, JOB + " key delay_ms at"),
+            post(
+                    ROOM + "/jobs",
+                    "jobs.submit",
+                    Body.OPTIONAL_CONTENT,
+                    "service key lease_ms attempts delay_ms at " + JOB),
             post(ROOM + "/job-batches", "jobs.submit_all", Body.FIELDS, ""),
             get(ROOM + "/jobs/{id}", "jobs.get", ""),
             get(ROOM + "/jobs/{id}/result", "jobs.wait", "timeout_ms"),
@@ -66,9 +70,13 @@ public record Route(String method, String path, String operation, Body body, Lis
             post(ROOM + "/jobs/{id}/forget", "jobs.forget", Body.NONE, ""),
             get(ROOM + "/job-stats", "jobs.stats", ""),
             get(ROOM + "/schedules", "schedules.list", ""),
-            post(ROOM + "/schedules/{name}", "schedules.set", Body.OPTIONAL_CONTENT, JOB + " cron zone"),
+            post(
+                    ROOM + "/schedules/{name}",
+                    "schedules.set",
+                    Body.OPTIONAL_CONTENT,
+                    "cron zone service lease_ms attempts " + JOB),
             delete(ROOM + "/schedules/{name}", "schedules.remove"),
-            get(ROOM + "/work/{service}", "work", OFFER + " rate_starts rate_period_ms"),
+            get(ROOM + "/work/{service}", "work", OFFER + " rate_starts rate_period_ms confirms_end"),
             post("/streams/{stream}/progress", "progress", Body.FIELDS, ""),
             get("/streams/{stream}/steps/{name}", "steps.find", ""),
             post("/streams/{stream}/steps/{name}", "steps.store", Body.CONTENT, ""),
