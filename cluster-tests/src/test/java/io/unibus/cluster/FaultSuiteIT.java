@@ -42,7 +42,13 @@ final class FaultSuiteIT {
             List<FaultKind> kinds = new ArrayList<>(stage.kinds());
             for (int round = 0; round < Settings.rounds(); round++) {
                 Collections.shuffle(kinds, random);
-                kinds.forEach(kind -> strike(kind, workload, peers));
+                for (FaultKind kind : kinds) {
+                    if (kind == FaultKind.CONGEST) {
+                        peers.withSmallWork(() -> strike(kind, workload, peers));
+                    } else {
+                        strike(kind, workload, peers);
+                    }
+                }
             }
             peers.awaitProgress("after the last fault");
             workload.stop();

@@ -3,13 +3,13 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
-import io.unibus.store.errors.OutcomeUnknownException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -12,6 +12,9 @@ interface PeerTraffic {
      */
     boolean attempt(int peer, String text) throws Exception;
 
+    /** Sets whether the work must fit through a congested link of 1 Mbit/s. */
+    default void setSmall(boolean isSmall) {}
+
     /** Fails if a promise was broken, and returns the counts in words. The work has stopped, and the cluster is at rest. */
     String judge(UnibusClient latecomer);
 

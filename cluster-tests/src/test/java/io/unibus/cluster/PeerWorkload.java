@@ -117,6 +117,14 @@ final class PeerWorkload implements AutoCloseable {
         });
     }
 
+    /** Runs a fault with work that a congested link can carry. The usual work offers up to eight times its rate. */
+    void withSmallWork(Runnable fault) {
+        kinds.forEach(kind -> kind.setSmall(true));
+        awaitProgress("with small work");
+        fault.run();
+        kinds.forEach(kind -> kind.setSmall(false));
+    }
+
     /** Waits until each peer has completed work of each kind that it began after this call. */
     void awaitProgress(String when) {
         long now = System.nanoTime();

@@ -51,6 +51,7 @@ final class QueueTraffic implements PeerTraffic {
     private final Set<String> accepted = ConcurrentHashMap.newKeySet();
     private final Map<String, String> results = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
+    private volatile int jobBytes = JOB_BYTES;
 
     private QueueTraffic(List<BusRoom> rooms, String waiting) {
         this.rooms = rooms;
@@ -73,7 +74,12 @@ final class QueueTraffic implements PeerTraffic {
 
     @Override
     public boolean attempt(int peer, String text) {
-        return pass(peer, text, JOB_BYTES);
+        return pass(peer, text, jobBytes);
+    }
+
+    @Override
+    public void setSmall(boolean isSmall) {
+        jobBytes = isSmall ? 0 : JOB_BYTES;
     }
 
     private boolean pass(int peer, String text, int padding) {
