@@ -348,6 +348,10 @@
           <version>3.6.1</version>
           <configuration>
             <argLine>@{coverage.jvm.arguments} ${test.jvm.arguments} ${test.jit.arguments}</argLine>
+            <!-- Surefire's default would also take an integration test whose name begins with "Test". -->
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
             <excludedGroups>${excluded.unit.tests}</excludedGroups>
             <!-- No test finds a profile of the person who runs it. -->
             <excludedEnvironmentVariables>UNIBUS_PROFILE</excludedEnvironmentVariables>
