@@ -394,7 +394,7 @@ paths:
       tags: [rooms]
       summary: Read the signed chain of a room's members
       description: |
-        For its members. Links never change. `docs/crypto.md` describes their format, and the rules for consecutive links.
+        For its members. Links never change. `docs/reference/crypto.md` describes their format, and the rules for consecutive links.
       parameters:
         - name: from
           in: query
@@ -1526,7 +1526,7 @@ components:
       description: |
         With bus-auth `off` this header names the calling endpoint. The node does not verify it, and treats every endpoint that is
         not revoked as an active user. Therefore such a node listens on loopback only, unless it was started with `--insecure`.
-        With `enforce` the header is ignored: each request must be signed per RFC 9421, see `docs/http-api.md`.
+        With `enforce` the header is ignored: each request must be signed per RFC 9421, see `docs/reference/http-api.md`.
     metricsToken:
       type: http
       scheme: bearer
@@ -2099,7 +2099,7 @@ components:
       required: [node, lines, handles, subjects]
       properties:
         node: { type: string }
-        lines: { type: array, description: "As in `docs/monitoring.md`, without the kind `starts`.", items: { type: object } }
+        lines: { type: array, description: "As in `docs/operation/monitoring.md`, without the kind `starts`.", items: { type: object } }
         handles: { type: object, description: By endpoint; empty without a quorum., additionalProperties: { type: string } }
         subjects: { type: object, description: By room; empty without a quorum., additionalProperties: { type: string } }
         next: { type: string, description: Present while there may be older lines. }
@@ -2621,7 +2621,7 @@ components:
       description: |
         The link of the request is missing, breaks a rule of the chain, or contradicts the request. `link-does-not-match`,
         with a stable `reason`: `link-missing`, `not-encrypted`, `author-not-caller`, `room-differs`, `epoch-differs`,
-        `members-differ`, `keys-differ`, or the rule, as `docs/crypto.md` names them.
+        `members-differ`, `keys-differ`, or the rule, as `docs/reference/crypto.md` names them.
       content:
         application/problem+json:
           schema:

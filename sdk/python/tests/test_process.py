@@ -63,7 +63,7 @@ with contextlib.suppress(KeyboardInterrupt):
 class StartTest(Test):
     @asynchronous
     async def test_missing_command_says_how_to_get_it(self) -> None:
-        with self.fails("gateway-missing", "docs/install.md"):
+        with self.fails("gateway-missing", "docs/operation/install.md"):
             await unibus.connect(executable=HOME / "absent")
 
     @asynchronous

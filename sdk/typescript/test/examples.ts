@@ -76,7 +76,7 @@ test('traced continues the trace of a submitter in its handler', async (t) => {
 });
 
 test('the hooks of the page on tracing are those of the examples', async () => {
-  const page = await read('../../docs/tracing.md');
+  const page = await read('../../docs/guides/tracing.md');
   for (const [language, file] of Object.entries({ ts: 'examples/traced.ts', python: '../python/examples/traced.py' })) {
     const block = page.split(`\`\`\`${language}\n`)[1]?.split('```')[0];
     assert(block && (await read(file)).includes(block), file);

@@ -1,4 +1,4 @@
-// Signed requests to a node over HTTP (docs/http-api.md), in the one profile of RFC 9421 that it takes.
+// Signed requests to a node over HTTP (docs/reference/http-api.md), in the one profile of RFC 9421 that it takes.
 import { createHash, randomBytes } from 'node:crypto';
 import { httpbis } from 'http-message-signatures';
 

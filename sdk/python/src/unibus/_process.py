@@ -81,7 +81,8 @@ class GatewayProcess(asyncio.SubprocessProtocol):
             raise GatewayError(
                 "gateway-missing",
                 f"cannot run {command[0]!r}: {error.strerror}. This package needs the command `unibus`: install the bundled wheel, "
-                "which contains it, or another package (docs/install.md). Put it on the PATH, or give connect(executable=...) its path",
+                "which contains it, or another package (docs/operation/install.md). "
+                "Put it on the PATH, or give connect(executable=...) its path",
             ) from None
         finally:
             os.close(theirs)

@@ -37,7 +37,7 @@ class SharedNode {
     this.#child = child;
     this.#ready = this.#answer();
     this.#ready.catch(() => this.#stop('The test node did not start'));
-    const advice = 'Install unibus (docs/install.md) and put it on the PATH, or give TestBus the option executable';
+    const advice = 'Install unibus (docs/operation/install.md) and put it on the PATH, or give TestBus the option executable';
     child.on('error', ({ message }) => this.#stop(`Cannot start '${executable}' (${message}). ${advice}`));
     child.on('close', () => {
       this.#closed.resolve();

@@ -39,7 +39,7 @@ class _Node:
                 [executable, "test-node"], bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, start_new_session=True
             )
         except OSError as error:
-            advice = "Install unibus (docs/install.md) and put it on the PATH, or give TestBus(executable=...) its path"
+            advice = "Install unibus (docs/operation/install.md) and put it on the PATH, or give TestBus(executable=...) its path"
             raise UnibusError("test-node", f"cannot run {executable!r}: {error.strerror}. {advice}") from None
         self._input = cast("io.FileIO", self._process.stdin)
         self._output = cast("io.FileIO", self._process.stdout)

@@ -123,7 +123,7 @@ final class MonitoringIT {
     /** Runs Prometheus's own tool on the alerts of the documentation. */
     @Test
     void alertsFireWhenTheyShould() {
-        Path alerts = Path.of("..", "docs", "operations");
+        Path alerts = Path.of("..", "docs", "operation");
         String missing = Command.problemOf(List.of("promtool", "--version"));
         Assumptions.assumeTrue(missing.isEmpty(), "promtool is not installed");
         Command.run(List.of(

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The queries of the dashboard and of the alerts in {@code docs/operations}. */
+/** The queries of the dashboard and of the alerts in {@code docs/operation}. */
 final class OperatorQueries {
     private static final String METRIC = "\\b((?:unibus|jvm|process)_\\w+)";
 
@@ -65,7 +65,7 @@ final class OperatorQueries {
 
     private static String read(String file) {
         try {
-            return Files.readString(Path.of("..", "docs", "operations", file));
+            return Files.readString(Path.of("..", "docs", "operation", file));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Signed requests and the bus through real reverse proxies, set up with the lines of {@code docs/tls.md}. */
+/** Signed requests and the bus through real reverse proxies, set up with the lines of {@code docs/operation/tls.md}. */
 @Tag("long")
 final class ProxyIT {
     private static final String NAME = "bus.example";
@@ -311,7 +311,7 @@ final class ProxyIT {
     }
 
     private static String documentedLines(Proxy kind) throws IOException {
-        String page = Files.readString(Unibus.root().resolve(Path.of("docs", "tls.md")));
+        String page = Files.readString(Unibus.root().resolve(Path.of("docs", "operation", "tls.md")));
         Matcher block = Pattern.compile("```" + kind.language + "\n(.*?)```", Pattern.DOTALL)
                 .matcher(page);
         assertThat(block.find()).as("lines for %s on the page", kind).isTrue();

@@ -40,7 +40,7 @@ final class ReadmeTourIT {
     void everyCommandWithoutInvitationStringsWorks() throws IOException {
         Path directory = Files.createDirectory(scenario.directory("reader"));
 
-        Unibus.Result result = type("docs/security.md", directory);
+        Unibus.Result result = type("docs/operation/security.md", directory);
 
         assertThat(result.errors().lines())
                 .as("what the tour says beside its answers: the warning about the admin's identity, and who listens")

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of {@code docs/testing-bots.md} for Python and JavaScript. The module {@code testing} runs those for Java. */
+/** Runs the examples of {@code docs/guides/testing-bots.md} for Python and JavaScript. The module {@code testing} runs those for Java. */
 @Tag("long")
 final class TestingBotsIT {
     @RegisterExtension
@@ -49,7 +49,7 @@ final class TestingBotsIT {
     /** Writes the first example in a language as the bot, and the others as its tests. */
     private static void writeExamples(String language, Path bot, Path tests) throws IOException {
         List<String> blocks = Pattern.compile("(?s)```" + language + "\n(.*?)```")
-                .matcher(Files.readString(Unibus.root().resolve("docs/testing-bots.md")))
+                .matcher(Files.readString(Unibus.root().resolve("docs/guides/testing-bots.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -5,11 +5,11 @@ import java.util.Optional;
 
 /**
  * The options of {@code unibus node}. The parser and {@code --help} are generated from this table, and a test compares
- * {@code docs/configuration.md} with it. Each option is also an environment variable and a key of the configuration
+ * {@code docs/reference/configuration.md} with it. Each option is also an environment variable and a key of the configuration
  * file. {@link NodeConfigLoader#load} validates the values.
  *
  * <p>A new option needs a constant here; its value in {@code NodeConfig}, parsed in {@code NodeConfigLoader} and tested
- * in {@code NodeConfigTest}; its row in {@code docs/configuration.md}, with the same words and in the same order as in
+ * in {@code NodeConfigTest}; its row in {@code docs/reference/configuration.md}, with the same words and in the same order as in
  * {@code NodeOption}. The default is a text in {@code NodeOption} and a value in {@code NodeConfigLoader}: compare them
  * in {@code NodeConfigTest#defaultsAreThoseOfTheTable}. A class with an {@code @Inject} constructor can take the
  * {@code NodeConfig}; another gets the value from its {@code @Provides} method, as {@code ControlPlane} does in
