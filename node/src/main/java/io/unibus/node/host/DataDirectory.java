@@ -30,7 +30,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -38,7 +37,6 @@ import org.slf4j.LoggerFactory;
  * it until {@link #close} or the end of the process.
  */
 public final class DataDirectory implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
 
     private static final Set<PosixFilePermission> OWNER_FILE = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rwx------");
@@ -216,10 +214,12 @@ public final class DataDirectory implements AutoCloseable {
                 }
             }
         }
-        log.info(
-                "{} had mode {}; removed the permissions of other users",
-                path,
-                PosixFilePermissions.toString(permissions));
+        // A logger in a field would cost each peer command that looks for a node 25 ms.
+        LoggerFactory.getLogger(DataDirectory.class)
+                .info(
+                        "{} had mode {}; removed the permissions of other users",
+                        path,
+                        PosixFilePermissions.toString(permissions));
     }
 
     /**
