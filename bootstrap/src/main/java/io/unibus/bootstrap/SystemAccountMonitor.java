@@ -33,6 +33,9 @@ public final class SystemAccountMonitor implements ServerMonitor {
     private static final Logger log = LoggerFactory.getLogger(SystemAccountMonitor.class);
 
     private static final Duration LIMIT = Duration.ofMillis(500);
+    /** A route that takes longer is closed for its missing pongs. */
+    private static final Duration CONGESTED_LIMIT = Duration.ofSeconds(3);
+
     private static final String PING = "$SYS.REQ.SERVER.PING.";
     private static final String SERVER = "$SYS.REQ.SERVER.";
     private static final byte[] NOTHING = new byte[0];
@@ -74,6 +77,27 @@ public final class SystemAccountMonitor implements ServerMonitor {
         all("ROUTEZ", NOTHING, LIMIT, areFrom(servers))
                 .forEach(answer -> routes.put(sender(answer), remoteNames(data(answer))));
         return routes;
+    }
+
+    /** Returns the times of the routes of this node's server and of those connected to it. Allows for a congested link. */
+    public RouteLatencies latencies() {
+        int expected = 1 + connectedPeers().map(Set::size).orElse(0);
+        Map<String, Map<String, Duration>> byServer = new HashMap<>();
+        for (JsonValue answer : all("ROUTEZ", NOTHING, CONGESTED_LIMIT, answers -> answers.size() >= expected)) {
+            Map<String, Duration> times = new HashMap<>();
+            for (JsonValue route : JsonValueUtils.readArray(data(answer), "routes")) {
+                times.put(
+                        JsonValueUtils.readString(route, "remote_name", ""),
+                        RouteLatencies.parse(JsonValueUtils.readString(route, "rtt", "")));
+            }
+            byServer.put(sender(answer), times);
+        }
+        return new RouteLatencies(byServer);
+    }
+
+    /** Returns the report of this node's own server, without asking any other. */
+    public Optional<ServerReport> ownReport() {
+        return ownAnswer("JSZ", streamsOfAccount).map(SystemAccountMonitor::report);
     }
 
     private static Predicate<List<JsonValue>> areFrom(Collection<String> servers) {
@@ -119,10 +143,14 @@ public final class SystemAccountMonitor implements ServerMonitor {
     }
 
     private Optional<JsonValue> own(String question) {
+        return ownAnswer(question, NOTHING).map(SystemAccountMonitor::data);
+    }
+
+    private Optional<JsonValue> ownAnswer(String question, byte[] body) {
         return ownId().flatMap(id -> {
             try {
-                @Nullable Message answer = system.connection().request(SERVER + id + "." + question, NOTHING, LIMIT);
-                return answer == null ? Optional.empty() : parse(answer).map(value -> data(value));
+                @Nullable Message answer = system.connection().request(SERVER + id + "." + question, body, LIMIT);
+                return answer == null ? Optional.empty() : parse(answer);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return Optional.empty();

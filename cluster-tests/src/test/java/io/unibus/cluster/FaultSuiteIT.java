@@ -101,7 +101,7 @@ final class FaultSuiteIT {
     /** Chooses a node that is in use: peers leave a faulty node, and do not return by themselves. */
     private ClusterNode victim(FaultKind kind, Cluster cluster, PeerWorkload peers) {
         return switch (kind) {
-            case PAUSE_LEADER -> cluster.awaitLeader(Bucket.ROOMS);
+            case PAUSE_LEADER, CONGEST -> cluster.awaitLeader(Bucket.ROOMS);
             case KILL_HOST, PAUSE_JVM -> peers.nodeOf(NODES); // the peer on /bus
             default -> peers.nodeOf(random.nextInt(NODES + 1));
         };

@@ -18,10 +18,12 @@ import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.bootstrap.health.HeartbeatExchange;
 import io.unibus.bootstrap.health.IsolationGuard;
 import io.unibus.bootstrap.health.JoinResponder;
+import io.unibus.bootstrap.health.Leaderships;
 import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.bootstrap.health.ReplicaKeeper;
 import io.unibus.bootstrap.health.ServerRemoval;
+import io.unibus.bootstrap.health.SlowLeaderGuard;
 import io.unibus.bootstrap.health.WriteStallDetector;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
@@ -69,6 +71,7 @@ public final class ClusterKeeper implements AutoCloseable {
     private final ReplicaKeeper replicas;
     private final IsolationGuard guard;
     private final WriteStallDetector writeStalls;
+    private final SlowLeaderGuard slowLeader;
     private final JoinResponder responder;
     private final ServerRemoval removal;
     private final PeerAddress listen;
@@ -118,6 +121,11 @@ public final class ClusterKeeper implements AutoCloseable {
                 config.name(), config.replicas(), servers, bus.child()::controlConnection, heartbeats, clock);
         this.guard = new IsolationGuard(
                 config.name(), listen, peers, bus.child()::controlConnection, probes, servers, replicas, child);
+        List<Leaderships.Account> accounts = List.of(
+                new Leaderships.Account(NodeBus.CONTROL, bus.child()::controlConnection),
+                new Leaderships.Account(NodeBus.HISTORY, bus.child()::historyConnection));
+        this.slowLeader = new SlowLeaderGuard(
+                config.name(), servers, replicas, guard, new Leaderships(bus.child()::systemConnection, accounts));
         this.responder = new JoinResponder(
                 config.name(),
                 listen,
@@ -320,6 +328,7 @@ public final class ClusterKeeper implements AutoCloseable {
         startPart(replicas, replicas::start);
         startPart(guard, guard::start);
         startPart(writeStalls, writeStalls::start);
+        startPart(slowLeader, slowLeader::start);
     }
 
     /** Records an acknowledged write of the store; see {@link IsolationGuard#recordStoreWrite}. */
