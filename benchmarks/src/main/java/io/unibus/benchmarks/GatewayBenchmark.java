@@ -18,7 +18,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -118,22 +117,37 @@ final class GatewayBenchmark {
 
     private void measureStarts(Library library, GatewayBuild own, Optional<GatewayBuild> release, String room)
             throws Exception {
-        var unused = millisOfStart(library, own, room); // a first start writes the state and the launcher's cache
+        var unused = start(library, own, room, turn); // a first start writes the state and the launcher's cache
         if (release.isPresent()) {
-            unused = millisOfStart(library, release.get(), room);
+            unused = start(library, release.get(), room, turn);
         }
-        String what = library.label + ", from connect() to the first reply";
-        run.eachRound(what, round -> {
-            OptionalDouble before = release.isPresent()
-                    ? OptionalDouble.of(millisOfStart(library, release.get(), room))
-                    : OptionalDouble.empty();
-            run.report().compare(what, MeasureUnit.MILLIS, millisOfStart(library, own, room), RELEASE, before);
+        Duration time = warmUp.dividedBy(2);
+        run.eachRound(library.label + ", a new gateway", round -> {
+            List<Start> before = release.isPresent() ? List.of(start(library, release.get(), room, time)) : List.of();
+            Start now = start(library, own, room, time);
+            run.report()
+                    .compare(
+                            library.label + ", from connect() to the first reply",
+                            MeasureUnit.MILLIS,
+                            now.millis(),
+                            RELEASE,
+                            before.stream().mapToDouble(Start::millis).findFirst());
+            run.report()
+                    .compare(
+                            library.label + ", the first calls, 1 in flight",
+                            MeasureUnit.PER_SECOND,
+                            now.rate(),
+                            RELEASE,
+                            before.stream().mapToDouble(Start::rate).findFirst());
         });
     }
 
-    private double millisOfStart(Library library, GatewayBuild build, String room) throws Exception {
+    /** The time to a new gateway's first reply, and its calls a second after that. */
+    private record Start(double millis, double rate) {}
+
+    private Start start(Library library, GatewayBuild build, String room, Duration time) throws Exception {
         try (LineProcess probe = load(library, build, room)) {
-            return connect(probe);
+            return new Start(connect(probe), take(probe, 1, time).perSecond());
         }
     }
 
@@ -145,38 +159,28 @@ final class GatewayBenchmark {
         return (System.nanoTime() - begin) / 1e6;
     }
 
-    /** Measures the first calls, warms the probes up, and returns those that are baselines, by name. */
+    /** Warms the probes up, and returns those that are baselines, by name. */
     private Map<String, LineProcess> warmUp(
             Library library, LineProcess own, @Nullable LineProcess released, @Nullable LineProcess nats)
             throws Exception {
-        run.say(library.label + ", the first calls and the warm-up");
-        double first = firstRate(own);
-        OptionalDouble before = released == null ? OptionalDouble.empty() : OptionalDouble.of(firstRate(released));
-        run.report()
-                .compare(
-                        library.label + ", the first calls, 1 in flight",
-                        MeasureUnit.PER_SECOND,
-                        first,
-                        RELEASE,
-                        before);
-
-        Duration compiling = warmUp.multipliedBy(2);
+        run.say(library.label + ", the warm-up");
         Map<String, LineProcess> baselines = new LinkedHashMap<>();
-        var unused = take(own, IN_FLIGHT, compiling);
+        warmUp(own, warmUp.multipliedBy(2));
         if (released != null) {
-            unused = take(released, IN_FLIGHT, compiling);
+            warmUp(released, warmUp.multipliedBy(2));
             baselines.put(RELEASE, released);
         }
         if (nats != null) {
-            var unusedRate = firstRate(nats);
+            warmUp(nats, warmUp.dividedBy(2));
             baselines.put("nats.js, unencrypted", nats);
         }
         return baselines;
     }
 
-    private double firstRate(LineProcess probe) throws Exception {
-        var unused = connect(probe);
-        return take(probe, 1, warmUp.dividedBy(2)).perSecond();
+    private static void warmUp(LineProcess probe, Duration time) throws Exception {
+        var unusedMillis = connect(probe);
+        var unused = take(probe, 1, time.dividedBy(10));
+        unused = take(probe, IN_FLIGHT, time);
     }
 
     private void measureCalls(Library library, LineProcess probe, Map<String, LineProcess> baselines, Requests java)

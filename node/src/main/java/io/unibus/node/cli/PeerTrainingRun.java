@@ -110,9 +110,14 @@ public final class PeerTrainingRun {
         ask(1, "subscribe", "'room':'calls'");
         ask(IN_FLIGHT, "publish", "'room':'calls','text':'text'");
         ask(1, "serve", "'room':'calls','service':'echo','concurrency':64");
-        ask(1, "request", "'room':'calls','service':'echo','data':'AAAA','wait':true");
+        ask(1, "serve", "'room':'calls','service':'narrow','concurrency':2");
         for (int sent = 0; sent < CALLS; sent += IN_FLIGHT) {
-            ask(IN_FLIGHT, "request", "'room':'calls','service':'echo','text':'text'");
+            ask(
+                    IN_FLIGHT,
+                    "request",
+                    "'room':'calls','service':'echo','type':'application/octet-stream','data':'" + "AAAA".repeat(256)
+                            + "'");
+            ask(IN_FLIGHT, "request", "'room':'calls','service':'narrow','text':'text','wait':true");
         }
         ask(1, "rooms.create", "'subject':'jobs','queue':true");
         ask(1, "work", "'room':'jobs','service':'echo'");
