@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 /** A call of the service {@code test}, without a deadline, that runs one handler without a node. Set it up before the handler runs. */
 public final class FakeCall implements IncomingCall {
     private final Queue<CallPart> unread;
+    private final MessageType bodyType;
     private final Queue<CallPart> sent = new ConcurrentLinkedQueue<>();
     private final Map<String, String> headers = new HashMap<>();
     private final Output output = new Output();
@@ -50,6 +51,7 @@ public final class FakeCall implements IncomingCall {
     /** Creates a call whose caller sends these parts. */
     public FakeCall(List<CallPart> parts) {
         unread = new ConcurrentLinkedQueue<>(parts);
+        bodyType = parts.isEmpty() ? MessageType.BYTES : parts.get(0).type();
     }
 
     /** Sets a header. */
@@ -101,6 +103,11 @@ public final class FakeCall implements IncomingCall {
     @Override
     public Map<String, String> headers() {
         return Map.copyOf(headers);
+    }
+
+    @Override
+    public MessageType bodyType() {
+        return bodyType;
     }
 
     @Override

@@ -16,6 +16,11 @@ public interface IncomingCall extends CallStream {
     /** Returns the caller's headers, with names in lower case. */
     Map<String, String> headers();
 
+    /** Waits for the caller's first part, and returns its type without reading it; {@link MessageType#BYTES} if none comes. */
+    default MessageType bodyType() {
+        return MessageType.BYTES;
+    }
+
     /** Returns the time until the deadline; empty when there is none. */
     Optional<Duration> timeLeft();
 

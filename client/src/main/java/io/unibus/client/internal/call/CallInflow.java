@@ -1,5 +1,6 @@
 package io.unibus.client.internal.call;
 
+import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.CallId;
 import io.unibus.protocol.message.CallMessage;
 import java.nio.ByteBuffer;
@@ -14,6 +15,7 @@ final class CallInflow {
     private static final int REPORT_SHARE = 4;
 
     private final ArrayDeque<CallMessage.Part> waiting = new ArrayDeque<>();
+    private MessageType firstType = MessageType.BYTES;
     private long received;
     private long receivedBytes;
     private long takenParts;
@@ -32,6 +34,7 @@ final class CallInflow {
             return false;
         }
         received++;
+        firstType = received == 1 ? part.type() : firstType;
         receivedBytes += bytes.remaining();
         // A small part must not keep a large frame in memory.
         boolean isSmall = bytes.remaining() + PART_OVERHEAD < bytes.array().length / 4;
@@ -57,6 +60,10 @@ final class CallInflow {
 
     private boolean isNext(long number) {
         return !hasEnded && number == received + 1;
+    }
+
+    MessageType firstType() {
+        return firstType;
     }
 
     long received() {

@@ -33,6 +33,14 @@ final class WorkerHandle extends CallHandle implements IncomingCall {
     }
 
     @Override
+    public MessageType bodyType() {
+        await(() -> side.in.received() > 0 || side.isOver());
+        synchronized (lock) {
+            return side.in.firstType();
+        }
+    }
+
+    @Override
     public Optional<Duration> timeLeft() {
         return side.deadline == PresenceClock.NEVER
                 ? Optional.empty()
