@@ -153,6 +153,12 @@
         <artifactId>sqlite-jdbc</artifactId>
         <version>3.54.1.0</version>
       </dependency>
+      <!-- Reads and writes the HTTP/1 messages that are forwarded to a server. The JDK's client cannot read while it writes. -->
+      <dependency>
+        <groupId>org.apache.httpcomponents.core5</groupId>
+        <artifactId>httpcore5</artifactId>
+        <version>5.4.3</version>
+      </dependency>
       <!-- HTTP server of the control plane. -->
       <dependency>
         <groupId>io.undertow</groupId>

@@ -21,7 +21,7 @@ final class LayersTest {
     /** The packages below the root, which is the empty name. Each may use only those in the layers before its own. */
     private static final List<List<String>> LAYERS = List.of(
             List.of(".json", ".thread"),
-            List.of(".view", ".loopback"),
+            List.of(".view", ".loopback", ".forward"),
             List.of(".session"),
             List.of(".operation"),
             List.of(""),

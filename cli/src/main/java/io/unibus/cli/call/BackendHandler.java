@@ -4,7 +4,6 @@ import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
-import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -49,7 +48,7 @@ final class BackendHandler {
     void answer(IncomingCall call) throws IOException, InterruptedException {
         ServiceTask task = ServiceTask.of(call);
         try {
-            backend.run(task, call.output());
+            backend.run(task, new CallOutput(call));
         } catch (BackendDownException e) {
             tell(task, "has failed", e);
             throw new CallException(CallException.FAILED, String.valueOf(e.getMessage()));
@@ -62,7 +61,7 @@ final class BackendHandler {
     /** Does a job of a room with history, where a failure is permanent. */
     void work(IncomingJob job) throws IOException, InterruptedException {
         try {
-            job.reply(MessageType.BYTES, runWhenUp(job, false));
+            runWhenUp(job, false).replyTo(job);
         } catch (BackendDownException e) {
             leave(job, e);
         } catch (CallException e) {
@@ -78,7 +77,7 @@ final class BackendHandler {
     void workInQueue(IncomingJob job) throws IOException, InterruptedException {
         ServiceTask task = ServiceTask.of(job, true);
         try {
-            job.reply(MessageType.BYTES, runWithinGrace(job));
+            runWithinGrace(job).replyTo(job);
         } catch (JobFailureException e) {
             tell(task, e.delay().isPresent() ? "has failed in attempt " + job.attempt() : "has failed permanently", e);
             throw e;
@@ -96,7 +95,7 @@ final class BackendHandler {
         }
     }
 
-    private byte[] runWithinGrace(IncomingJob job) throws IOException, InterruptedException {
+    private JobOutput runWithinGrace(IncomingJob job) throws IOException, InterruptedException {
         attempts.enter();
         try {
             return runWhenUp(job, true);
@@ -118,14 +117,14 @@ final class BackendHandler {
     }
 
     /** Returns the result. Tries again while the backend is down, until the patience is over or the stop begins. */
-    private byte[] runWhenUp(IncomingJob job, boolean isInQueue) throws IOException, InterruptedException {
+    private JobOutput runWhenUp(IncomingJob job, boolean isInQueue) throws IOException, InterruptedException {
         long start = System.nanoTime();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
             ServiceTask task = ServiceTask.of(job, isInQueue);
             JobOutput result = new JobOutput();
             try {
                 backend.run(task, result);
-                return result.bytes();
+                return result;
             } catch (BackendDownException e) {
                 if (pause == FIRST_PAUSE_MILLIS) {
                     tell(task, "waits for at most " + patience.toSeconds() + " s", e);

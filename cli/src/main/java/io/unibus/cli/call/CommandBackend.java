@@ -44,7 +44,7 @@ final class CommandBackend implements ServiceBackend {
     }
 
     @Override
-    public void run(ServiceTask task, OutputStream reply) throws IOException, InterruptedException {
+    public void run(ServiceTask task, ReplyOutput reply) throws IOException, InterruptedException {
         if (!task.isInQueue()) {
             runProcess(task, Optional.empty(), reply);
             return;

@@ -2,6 +2,7 @@ package io.unibus.cli.call;
 
 import io.unibus.client.CallException;
 import io.unibus.client.job.JobFailureException;
+import io.unibus.gateway.forward.ReplyTypes;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +21,7 @@ final class HttpFailures {
     private HttpFailures() {}
 
     static CallException of(int status) {
-        return new CallException("http-" + status, "the server has answered with status " + status);
+        return new CallException(ReplyTypes.failureCode(status), "the server has answered with status " + status);
     }
 
     /** Returns a failure that tells a queue whether and when to try again. */

@@ -1,18 +1,13 @@
 package io.unibus.cli.call;
 
 import io.unibus.client.CallException;
+import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobRequest;
 import java.io.ByteArrayOutputStream;
-import java.io.OutputStream;
 
 /** Collects the result of a job, and fails the job as soon as that is too large. */
-final class JobOutput extends OutputStream {
+final class JobOutput extends ReplyOutput {
     private final ByteArrayOutputStream collected = new ByteArrayOutputStream();
-
-    @Override
-    public void write(int value) {
-        write(new byte[] {(byte) value}, 0, 1);
-    }
 
     @Override
     public void write(byte[] bytes, int offset, int length) {
@@ -25,7 +20,7 @@ final class JobOutput extends OutputStream {
         collected.write(bytes, offset, length);
     }
 
-    byte[] bytes() {
-        return collected.toByteArray();
+    void replyTo(IncomingJob job) {
+        job.reply(type(), collected.toByteArray());
     }
 }

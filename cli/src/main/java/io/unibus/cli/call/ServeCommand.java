@@ -11,6 +11,7 @@ import io.unibus.client.UnibusClient;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.call.ServiceOffer.StartRate;
+import io.unibus.gateway.forward.HttpTarget;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +64,7 @@ public final class ServeCommand extends BusRoomCommand {
     @Option(
             names = "--http",
             paramLabel = "URL",
-            converter = HttpTarget.Converter.class,
+            converter = HttpTargetConverter.class,
             description = "Post each body to this URL, instead of starting a command.")
     private @Nullable HttpTarget http;
 

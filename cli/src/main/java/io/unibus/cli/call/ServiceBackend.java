@@ -4,12 +4,11 @@ import io.unibus.client.CallException;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobSleepException;
 import java.io.IOException;
-import java.io.OutputStream;
 
 /** The program behind {@code unibus serve}. Thread-safe. */
 interface ServiceBackend extends AutoCloseable {
     /**
-     * Does a task, and flushes each piece of the reply. An interrupt ends it.
+     * Does a task, and writes each piece of the reply as it arrives. An interrupt ends it.
      *
      * @throws CallException with what the caller is told; its cause, if any, is for the operator alone
      * @throws JobFailureException in a queue, to say whether and when the job is tried again
@@ -17,7 +16,7 @@ interface ServiceBackend extends AutoCloseable {
      * @throws BackendDownException when nothing was started
      * @throws IOException when the reply is not taken
      */
-    void run(ServiceTask task, OutputStream reply) throws IOException, InterruptedException;
+    void run(ServiceTask task, ReplyOutput reply) throws IOException, InterruptedException;
 
     /** Ends what is left of its tasks. */
     @Override

@@ -5,10 +5,12 @@ import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.frame.MessageType;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A call, or an attempt at a job, as a {@link ServiceBackend} gets it.
@@ -16,6 +18,7 @@ import java.util.Optional;
  * @param caller the verified caller or submitter
  * @param headers chosen by the caller
  * @param isInQueue whether it is a job of a queue, which has retries and steps
+ * @param bodyType waits for the start of the body
  * @param body throws when it is cut short
  */
 record ServiceTask(
@@ -25,6 +28,7 @@ record ServiceTask(
         Map<String, String> headers,
         Optional<IncomingJob> job,
         boolean isInQueue,
+        Supplier<MessageType> bodyType,
         InputStream body) {
     static ServiceTask of(IncomingCall call) {
         InstanceInfo caller = call.caller();
@@ -35,6 +39,7 @@ record ServiceTask(
                 call.headers(),
                 Optional.empty(),
                 false,
+                call::bodyType,
                 call.input());
     }
 
@@ -46,6 +51,7 @@ record ServiceTask(
                 job.headers(),
                 Optional.of(job),
                 isInQueue,
+                job::type,
                 new ByteArrayInputStream(job.bytes()));
     }
 

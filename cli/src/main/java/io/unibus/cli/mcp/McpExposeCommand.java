@@ -1,7 +1,7 @@
 package io.unibus.cli.mcp;
 
 import io.unibus.cli.call.BusRoomCommand;
-import io.unibus.cli.call.HttpTarget;
+import io.unibus.cli.call.HttpTargetConverter;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.client.BusRoom;
@@ -9,6 +9,7 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.gateway.forward.HttpTarget;
 import io.unibus.mcp.ExposedServer;
 import io.unibus.mcp.McpService;
 import io.unibus.mcp.RootsPolicy;
@@ -53,7 +54,7 @@ final class McpExposeCommand extends BusRoomCommand {
     @Option(
             names = "--http",
             paramLabel = "URL",
-            converter = HttpTarget.Converter.class,
+            converter = HttpTargetConverter.class,
             description = "Relay to the Streamable HTTP server at this URL, instead of starting a command.")
     private @Nullable HttpTarget http;
 

@@ -2,6 +2,7 @@ package io.unibus.gateway.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.unibus.gateway.forward.ReplyTypes;
 import io.unibus.gateway.http.Conversation.Event;
 import io.unibus.gateway.http.Conversation.Failure;
 import io.unibus.gateway.http.Conversation.Notice;
@@ -40,22 +41,35 @@ final class Answers {
 
     /** Answers with the bytes of a call's parts. The status waits for the first, since that decides it and the type. */
     static void parts(Exchange exchange, Conversation conversation) throws IOException, InterruptedException {
-        for (Event event = next(conversation); !(event instanceof Result); event = next(conversation)) {
-            if (event instanceof Value item) {
-                Content part = Content.read(item.value()).orElseThrow();
-                if (!exchange.isStarted()) {
-                    boolean isText = part.type().equals(MessageType.TEXT);
-                    exchange.setHeader("Content-Type", part.type().value() + (isText ? "; charset=utf-8" : ""));
-                    exchange.setHeader("Content-Security-Policy", "sandbox"); // another member has written it
-                    exchange.start(200);
+        Optional<String> announced = Optional.empty();
+        try {
+            for (Event event = next(conversation); !(event instanceof Result); event = next(conversation)) {
+                if (event instanceof Value item) {
+                    Content part = Content.read(item.value()).orElseThrow();
+                    if (!exchange.isStarted()) {
+                        announced = ReplyTypes.announcedFailure(part.type());
+                        startReply(exchange, part.type(), announced);
+                    }
+                    exchange.write(part.bytes());
+                    conversation.ack(item);
                 }
-                exchange.write(part.bytes());
-                conversation.ack(item);
+            }
+        } catch (GatewayException e) {
+            // The failure that the status has announced follows a complete body.
+            if (!announced.equals(Optional.of(e.code()))) {
+                throw e;
             }
         }
         if (!exchange.isStarted()) {
             exchange.respond(204);
         }
+    }
+
+    private static void startReply(Exchange exchange, MessageType type, Optional<String> failure) throws IOException {
+        exchange.setHeader("Content-Type", ReplyTypes.contentType(type));
+        exchange.setHeader("Content-Security-Policy", "sandbox"); // another member has written it
+        failure.ifPresent(code -> exchange.setHeader("Unibus-Error", code));
+        exchange.start(failure.map(Problems::statusOfServer).orElse(200));
     }
 
     private static Event next(Conversation conversation) throws InterruptedException {

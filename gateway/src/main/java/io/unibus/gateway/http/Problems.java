@@ -15,6 +15,15 @@ final class Problems {
                 .withAll(error.details());
     }
 
+    /** Returns the status for the body of a worker's HTTP server, whose call fails with a code such as {@code http-429}. */
+    static int statusOfServer(String code) {
+        return switch (code) {
+            case "http-401", "http-407" -> 403; // these would ask for the client's own credentials
+            case "http-408", "http-421" -> 502; // clients repeat a request after these by themselves
+            default -> code.matches("http-[45]\\d\\d") ? Integer.parseInt(code.substring("http-".length())) : 502;
+        };
+    }
+
     static int status(GatewayException error) {
         if (error.status().isPresent()) {
             // Here, 401 means the gateway's token, and not the identity that a node has refused.

@@ -265,6 +265,8 @@ paths:
           description: |
             The bytes of the parts as they come, with the type of the first, for which the status waits. A later
             failure breaks the connection. With `Accept: text/event-stream`, events instead.
+            If the server behind `serve --http` refuses, its body comes with a status of 4xx or 5xx, and with a header
+            such as `Unibus-Error: http-429`.
           content:
             "*/*": {}
             text/event-stream: {x-item: {$ref: "#/components/schemas/Part"}}

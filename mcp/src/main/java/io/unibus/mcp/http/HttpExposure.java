@@ -3,6 +3,12 @@ package io.unibus.mcp.http;
 import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.gateway.forward.ForwardRequest;
+import io.unibus.gateway.forward.ForwardResponse;
+import io.unibus.gateway.forward.HttpField;
+import io.unibus.gateway.forward.HttpForwarder;
+import io.unibus.gateway.forward.HttpTarget;
+import io.unibus.gateway.forward.ServerUnreachableException;
 import io.unibus.mcp.ExposedServer;
 import io.unibus.mcp.McpService;
 import io.unibus.mcp.RefusedMessageException;
@@ -13,16 +19,9 @@ import io.unibus.protocol.frame.MessageType;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodySubscribers;
-import java.net.http.HttpResponse.ResponseInfo;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,17 +35,16 @@ import java.util.function.Consumer;
  * uses no proxy. Thread-safe.
  */
 public final class HttpExposure implements ExposedServer {
-    private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
     /** The places for each client: one for a stream of notifications, and the others for requests. */
     private static final int CALLS_PER_CLIENT = 5;
 
     private static final int MOST_CALLS = 1_024;
     private static final int MOST_SESSIONS = 4_096;
     private static final int MAX_SESSION_LENGTH = 2_048;
-    /** A longer body is passed on in pieces, so that callers cannot fill the heap. */
-    private static final int WHOLE_BODY_BYTES = 64 << 10;
+    private static final int PIECE_BYTES = 16 << 10;
 
-    private final URI url;
+    private final HttpTarget target;
+    private final HttpForwarder forwarder;
     private final int clients;
     private final RootsPolicy roots;
     private final Consumer<String> log;
@@ -54,12 +52,6 @@ public final class HttpExposure implements ExposedServer {
     private final WorkerTag tag = WorkerTag.random();
     private final SessionOwners sessions = new SessionOwners(MOST_SESSIONS);
     private final Set<IncomingCall> running = ConcurrentHashMap.newKeySet();
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .followRedirects(HttpClient.Redirect.NEVER)
-            .proxy(HttpClient.Builder.NO_PROXY)
-            .connectTimeout(CONNECT_LIMIT)
-            .build();
     private volatile boolean isClosed;
 
     /**
@@ -67,7 +59,8 @@ public final class HttpExposure implements ExposedServer {
      * @param log takes a line for the operator
      */
     public HttpExposure(URI url, int clients, RootsPolicy roots, Consumer<String> log) {
-        this.url = url;
+        this.target = new HttpTarget(url);
+        this.forwarder = new HttpForwarder(target);
         this.clients = Math.min(clients, MOST_CALLS / CALLS_PER_CLIENT);
         this.streams = new Semaphore(this.clients);
         this.roots = roots;
@@ -123,7 +116,7 @@ public final class HttpExposure implements ExposedServer {
     }
 
     private void admit(IncomingCall call, RequestHead head, InputStream body) throws IOException, InterruptedException {
-        HttpRequest request = request(head, body);
+        ForwardRequest request = request(head, body);
         if (head.listens() && !streams.tryAcquire()) {
             throw new CallException(
                     RelayErrors.TOO_MANY_STREAMS,
@@ -147,46 +140,47 @@ public final class HttpExposure implements ExposedServer {
                 .orElse(headers);
     }
 
-    private HttpRequest request(RequestHead head, InputStream body) throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(url).method(head.method(), publisher(body, head.length()));
+    private ForwardRequest request(RequestHead head, InputStream body) throws IOException {
+        List<HttpField> fields = new ArrayList<>(List.of(new HttpField("User-Agent", "unibus")));
         try {
-            head.headers().values().forEach(request::header);
+            head.headers().values().forEach((name, value) -> fields.add(new HttpField(name, value)));
         } catch (IllegalArgumentException e) {
-            throw new CallException(RelayErrors.BAD_REQUEST, "a header has a character that HTTP does not allow");
+            throw new CallException(RelayErrors.BAD_REQUEST, String.valueOf(e.getMessage()));
         }
-        return request.build();
+        return new ForwardRequest(head.method(), target.resolve(""), fields, body, head.length());
     }
 
-    private static BodyPublisher publisher(InputStream body, long length) throws IOException {
-        return length <= WHOLE_BODY_BYTES
-                ? BodyPublishers.ofByteArray(body.readNBytes((int) length))
-                : BodyPublishers.fromPublisher(BodyPublishers.ofInputStream(() -> body), length);
-    }
-
-    /** Pushes the response to the call, since its stream would ignore an interrupt in Java 17. An interrupt closes the connection. */
-    private void exchange(HttpRequest request, IncomingCall call) throws InterruptedException {
-        try {
-            http.send(request, response -> {
-                RelayedHeaders headers = forCaller(response, call.caller().endpoint());
-                if (request.method().equals("DELETE") && response.statusCode() / 100 == 2) {
-                    RelayedHeaders.of(request.headers()).session().ifPresent(sessions::forget);
-                }
-                call.send(ResponseHead.TYPE, new ResponseHead(response.statusCode(), headers).toBytes());
-                return BodySubscribers.ofByteArrayConsumer(
-                        piece -> piece.ifPresent(bytes -> call.send(MessageType.BYTES, bytes)));
-            });
+    private void exchange(ForwardRequest request, IncomingCall call) throws InterruptedException {
+        try (ForwardResponse response = forwarder.send(request)) {
+            RelayedHeaders headers = forCaller(response, call.caller().endpoint());
+            boolean isSuccess = response.status() / 100 == 2;
+            if (isSuccess && request.method().equals("DELETE")) {
+                RelayedHeaders.of(request.fields()).session().ifPresent(sessions::forget);
+            }
+            call.send(ResponseHead.TYPE, new ResponseHead(response.status(), headers).toBytes());
+            InputStream body = response.body();
+            byte[] piece = new byte[PIECE_BYTES];
+            for (int length = body.read(piece); length >= 0; length = body.read(piece)) {
+                call.send(MessageType.BYTES, Arrays.copyOf(piece, length));
+            }
+            if (isSuccess) {
+                response.awaitUpload();
+            }
         } catch (IOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
             throw failure(e);
         }
     }
 
-    private RelayedHeaders forCaller(ResponseInfo response, Endpoint caller) {
-        if (response.statusCode() / 100 == 3) {
+    private RelayedHeaders forCaller(ForwardResponse response, Endpoint caller) {
+        if (response.status() / 100 == 3) {
             log.accept("the server answers with a redirect, which is not followed: give its final URL to --http");
             throw new CallException(
                     RelayErrors.REDIRECTED, "the exposed URL redirects: its operator must name the final one");
         }
-        RelayedHeaders headers = RelayedHeaders.of(response.headers());
+        RelayedHeaders headers = RelayedHeaders.of(response.fields());
         Optional<String> session = headers.session().filter(id -> !id.isEmpty());
         if (session.isEmpty()) {
             return headers;
@@ -207,8 +201,8 @@ public final class HttpExposure implements ExposedServer {
                 return known;
             }
         }
-        log.accept("no whole response from " + url.getAuthority() + ": " + failure);
-        return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException
+        log.accept("no whole response from " + target.url().getAuthority() + ": " + failure);
+        return failure instanceof ServerUnreachableException
                 ? new CallException(RelayErrors.SERVER_DOWN, "`unibus mcp expose` cannot reach its server: start that")
                 : new CallException(CallException.FAILED, "the server has not sent a whole response");
     }

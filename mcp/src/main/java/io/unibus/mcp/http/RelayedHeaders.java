@@ -1,9 +1,10 @@
 package io.unibus.mcp.http;
 
+import io.unibus.gateway.forward.HttpField;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
-import java.net.http.HttpHeaders;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -25,9 +26,10 @@ record RelayedHeaders(Map<String, String> values) {
                 .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
-    static RelayedHeaders of(HttpHeaders headers) {
+    static RelayedHeaders of(List<HttpField> fields) {
         Map<String, String> values = new HashMap<>();
-        headers.map().forEach((name, all) -> values.put(name.toLowerCase(Locale.ROOT), String.join(", ", all)));
+        fields.forEach(field -> values.merge(
+                field.name().toLowerCase(Locale.ROOT), field.value(), (first, next) -> first + ", " + next));
         return new RelayedHeaders(values);
     }
 

@@ -11,15 +11,16 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.unibus.client.CallException;
+import io.unibus.client.call.CallPart;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobResult;
+import io.unibus.gateway.forward.HttpTarget;
 import io.unibus.protocol.frame.MessageType;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -259,6 +260,58 @@ final class ServiceBackendsIT {
     }
 
     @Test
+    void mediaTypesPassInBothDirections() throws IOException {
+        MessageType json = new MessageType("application/json");
+        int port = listen(exchange -> {
+            exchange.getRequestBody().transferTo(OutputStream.nullOutputStream());
+            exchange.getResponseHeaders().add("Content-Type", "text/csv; charset=utf-8");
+            respond(exchange, 200, String.valueOf(exchange.getRequestHeaders().get("Content-Type")));
+        });
+        CallRequest request = forwardTo(port);
+        opened.push(scene.bob.jobs().work("typed", new BackendHandler(serverAt(port), notices::add)::work));
+
+        CallReply reply = scene.alice.request(request.bytes(json, new byte[2 << 20]));
+        JobResult result = scene.alice
+                .jobs()
+                .submit(JobRequest.to("typed").bytes(json, new byte[2]))
+                .await(SOON);
+
+        assertThat(List.of(reply.text(), result.text())).containsOnly("[application/json]");
+        assertThat(List.of(reply.type(), result.type())).containsOnly(new MessageType("text/csv;charset=utf-8"));
+        assertThat(scene.alice
+                        .request(request.bytes(json, new byte[2]).header("content-type", "a/b"))
+                        .text())
+                .isEqualTo("[a/b]");
+        assertThat(scene.alice.request(request.text("{}")).text()).isEqualTo("null");
+    }
+
+    @Test
+    void earlyRefusalHasItsStatusBeforeItsBodyAndItsFailureAfterIt() throws IOException {
+        CallRequest request = http(exchange -> {
+            exchange.sendResponseHeaders(429, 5);
+            exchange.getResponseBody().write("later".getBytes(UTF_8));
+            exchange.getResponseBody().flush();
+        });
+        OutgoingCall call = scene.alice.call(request.bytes(MessageType.BYTES, new byte[1 << 20]));
+
+        CallPart first = call.next().orElseThrow();
+
+        assertThat(first.type()).hasToString("application/octet-stream;http-status=429");
+        assertThat(first.text()).isEqualTo("later");
+        assertFails("http-429", call::next);
+    }
+
+    @Test
+    void bodyOfAGetIsSentButNotRequired() throws IOException {
+        CallRequest request = http(exchange -> respond(
+                        exchange, 200, "got " + exchange.getRequestBody().readAllBytes().length))
+                .header("http-method", "GET");
+
+        assertThat(scene.alice.request(request.text("{}")).text()).isEqualTo("got 2");
+        assertThat(scene.alice.call(request).text()).isEqualTo("got 0");
+    }
+
+    @Test
     void redirectIsNotFollowed() throws IOException {
         List<String> asked = new CopyOnWriteArrayList<>();
         CallRequest request = http(exchange -> {
@@ -318,10 +371,10 @@ final class ServiceBackendsIT {
     void backgroundProcessesEndWhileTheCallerTakesNothing() throws Exception {
         BlockingQueue<String> pids = new LinkedBlockingQueue<>();
         Semaphore taken = new Semaphore(0);
-        OutputStream paused = new ByteArrayOutputStream() {
+        ReplyOutput paused = new ReplyOutput() {
             @Override
-            public void flush() {
-                pids.add(toString(UTF_8).strip());
+            public void write(byte[] bytes, int offset, int length) {
+                pids.add(new String(bytes, offset, length, UTF_8).strip());
                 taken.acquireUninterruptibly();
             }
         };
@@ -428,11 +481,15 @@ final class ServiceBackendsIT {
     }
 
     private CallRequest http(HttpHandler handler) throws IOException {
+        return forwardTo(listen(handler));
+    }
+
+    private int listen(HttpHandler handler) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", handler);
         server.start();
         opened.push(() -> server.stop(0));
-        return forwardTo(server.getAddress().getPort());
+        return server.getAddress().getPort();
     }
 
     private CallRequest forwardTo(int port) {

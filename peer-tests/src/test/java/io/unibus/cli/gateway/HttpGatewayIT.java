@@ -14,6 +14,7 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.gateway.http.Route;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.operation.Operations;
+import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -210,6 +211,27 @@ class HttpGatewayIT {
             assertThat(failing.read()).isEqualTo('1');
             step.release();
             assertThatThrownBy(failing::read).hasMessageContaining("Premature EOF");
+        }
+    }
+
+    @Test
+    void refusalOfAServerKeepsItsStatusAndIsCompleteOnlyWithItsOwnCode() throws IOException {
+        try (var unused = scene.alice.serve("refusing", call -> {
+            String[] statusAndCode = call.text().split(" ", 2);
+            call.send(new MessageType("text/csv;http-status=" + statusAndCode[0]), new byte[] {'a'});
+            throw new CallException(statusAndCode[1], "refused");
+        })) {
+            String route = "POST /rooms/team/calls/refusing";
+            HttpURLConnection whole = bob.send(route, "429 http-429");
+            assertThat(whole.getResponseCode()).isEqualTo(429);
+            assertThat(whole.getContentType()).isEqualTo("text/csv");
+            assertThat(whole.getHeaderField("Unibus-Error")).isEqualTo("http-429");
+            assertThat(whole.getErrorStream()).hasContent("a");
+
+            HttpURLConnection truncated = bob.send(route, "401 failed");
+            assertThat(truncated.getResponseCode()).isEqualTo(403);
+            assertThatThrownBy(truncated.getErrorStream()::readAllBytes).hasMessageContaining("Premature EOF");
+            assertThat(bob.send(route, "307 http-307").getResponseCode()).isEqualTo(502);
         }
     }
 

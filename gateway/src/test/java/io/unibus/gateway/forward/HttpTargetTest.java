@@ -1,4 +1,4 @@
-package io.unibus.cli.call;
+package io.unibus.gateway.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -13,6 +13,11 @@ final class HttpTargetTest {
     @ParameterizedTest
     @CsvSource({
         "/api, '', /api",
+        "'', '', /",
+        "'', ?q={a|b}, /?q={a|b}",
+        "/api, /compare/a...b, /api/compare/a...b",
+        "/api, /100%25, /api/100%25",
+        "/api, /..a/b.., /api/..a/b..",
         "/api?key=1, '', /api?key=1",
         "/api, /models?page=2, /api/models?page=2",
         "/api/, /a%20b, /api/a%20b",
@@ -20,13 +25,23 @@ final class HttpTargetTest {
         "'', /v1.2/x, /v1.2/x"
     })
     void pathIsAppended(String base, String path, String expected) {
-        assertThat(target(base).resolve(path)).hasToString("http://127.0.0.1:8000" + expected);
+        assertThat(target(base).resolve(path)).isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "/../admin",
+                "/..",
+                "/..?a",
+                "/a%2f..%2f..",
+                "/..%20/admin",
+                "/..%3f",
+                "/..%2500",
+                "/%25252e%25252e/",
+                "/%u002e%u002e/",
+                "/%25u002e./",
+                "/..%255cadmin",
                 "/a/%2e%2E/%2e%2e/admin",
                 "/%252e%252e/admin",
                 "/..;/admin",
