@@ -74,7 +74,9 @@ final class TaskRequests {
         if (task.job().isPresent()) {
             return false;
         }
-        Thread waiter = DaemonThreads.start("call-input", task.bodyType()::get);
+        Thread waiter = DaemonThreads.start("call-input", () -> {
+            MessageType unused = task.bodyType().get();
+        });
         waiter.join(OPTIONAL_BODY_WAIT.toMillis());
         return waiter.isAlive();
     }

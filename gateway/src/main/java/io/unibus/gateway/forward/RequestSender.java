@@ -53,7 +53,7 @@ final class RequestSender {
                         && length <= Math.min(SHORT_BODY_BYTES, request.body().available()));
         OutputStream output = connection.output();
         try {
-            new DefaultHttpRequestWriter().write(head(authority, isShort), buffer, output);
+            new DefaultHttpRequestWriter().write(head(authority), buffer, output);
         } catch (HttpException e) {
             throw new IOException("the request cannot be written", e);
         }
@@ -66,7 +66,8 @@ final class RequestSender {
         }
     }
 
-    private ClassicHttpRequest head(String authority, boolean isShort) {
+    /** Omits {@code Connection: close}, after which some servers send no chunks, so that a truncated body looks complete. */
+    private ClassicHttpRequest head(String authority) {
         ClassicHttpRequest head = new BasicClassicHttpRequest(request.method(), null, null, request.target());
         head.addHeader("Host", authority);
         request.fields().forEach(field -> head.addHeader(field.name(), field.value()));
@@ -78,9 +79,6 @@ final class RequestSender {
         if (request.upgrade().isPresent()) {
             head.addHeader("Connection", "Upgrade");
             head.addHeader("Upgrade", request.upgrade().get());
-        } else if (isShort) {
-            // With a longer body, this would make a server that responds early close before it has read the rest.
-            head.addHeader("Connection", "close");
         }
         return head;
     }

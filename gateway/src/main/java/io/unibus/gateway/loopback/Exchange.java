@@ -98,6 +98,10 @@ public final class Exchange {
 
     /** Sends the status and the headers at once. The body follows by {@link #write}, until the handler returns. */
     public void start(int status) throws IOException {
+        if (request.isHttp11()) {
+            // After Connection: close, Undertow would send no chunks, and an aborted body would look complete.
+            request.getResponseHeaders().put(Headers.TRANSFER_ENCODING, "chunked");
+        }
         flush(open(status));
     }
 

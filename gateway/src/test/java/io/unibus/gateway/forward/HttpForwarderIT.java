@@ -184,7 +184,7 @@ final class HttpForwarderIT {
 
         assertThat(head)
                 .isEqualTo(
-                        "GET //a:b?c={} HTTP/1.1|Host: server.test:%d|a: \u00c3\u0084|A: \u00c3\u0084|Content-Length: 2|Connection: close||",
+                        "GET //a:b?c={} HTTP/1.1|Host: server.test:%d|a: \u00c3\u0084|A: \u00c3\u0084|Content-Length: 2||",
                         listener.getLocalPort());
         assertThat(response().reason()).isEqualTo("Fine");
         assertThat(response().fields())

@@ -228,7 +228,7 @@ class HttpGatewayIT {
             assertThat(whole.getHeaderField("Unibus-Error")).isEqualTo("http-429");
             assertThat(whole.getErrorStream()).hasContent("a");
 
-            HttpURLConnection truncated = bob.send(route, "401 failed");
+            HttpURLConnection truncated = bob.send(route, "401 failed", "Connection", "close");
             assertThat(truncated.getResponseCode()).isEqualTo(403);
             assertThatThrownBy(truncated.getErrorStream()::readAllBytes).hasMessageContaining("Premature EOF");
             assertThat(bob.send(route, "307 http-307").getResponseCode()).isEqualTo(502);
