@@ -48,7 +48,7 @@ final class BackendHandler {
     void answer(IncomingCall call) throws IOException, InterruptedException {
         ServiceTask task = ServiceTask.of(call);
         try {
-            backend.run(task, new CallOutput(call));
+            backend.run(task, ReplyOutput.to(call));
         } catch (BackendDownException e) {
             tell(task, "has failed", e);
             throw new CallException(CallException.FAILED, String.valueOf(e.getMessage()));

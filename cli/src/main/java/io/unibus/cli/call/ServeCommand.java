@@ -1,6 +1,7 @@
 package io.unibus.cli.call;
 
 import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.HttpTargetConverter;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.ProcessSignals;

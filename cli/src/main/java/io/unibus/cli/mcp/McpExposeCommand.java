@@ -1,8 +1,8 @@
 package io.unibus.cli.mcp;
 
 import io.unibus.cli.call.BusRoomCommand;
-import io.unibus.cli.call.HttpTargetConverter;
 import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.HttpTargetConverter;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;

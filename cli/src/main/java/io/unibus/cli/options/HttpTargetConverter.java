@@ -1,4 +1,4 @@
-package io.unibus.cli.call;
+package io.unibus.cli.options;
 
 import io.unibus.gateway.forward.HttpTarget;
 import picocli.CommandLine.ITypeConverter;
