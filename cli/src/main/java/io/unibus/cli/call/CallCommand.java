@@ -27,9 +27,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Call a service in an encrypted room, and print its reply as it arrives.",
             "",
-            "The body is TEXT, or else standard input, of any size. Ctrl-C cancels the call. The exit code is 69 if"
-                    + " nobody offers the service and 75 if all its workers are busy; then it has not run. After"
-                    + " any other failure it is 1."
+            "The body is TEXT, or else standard input, of any size. Ctrl-C cancels the call. The exit code is 69"
+                    + " if nobody offers the service and 75 if all its workers are busy. In both cases the call has not run."
+                    + " After any other failure, the exit code is 1."
         },
         footer = {
             "",
@@ -54,13 +54,15 @@ public final class CallCommand extends BusRoomCommand implements IExitCodeGenera
             names = "--timeout",
             paramLabel = "TIME",
             converter = ArgumentConverters.ToTimeout.class,
-            description = "End the call on both sides after this long, like 30s or 5m. Default: no limit.")
+            description = "Cancel the call on both sides after this long, like 30s or 5m. Default: no limit.")
     private Duration timeout = Duration.ZERO;
 
     @Option(
             names = "--from",
             paramLabel = "MEMBER",
-            description = "Take a worker only from this member, by endpoint or signed name; repeatable. Default: any.")
+            description =
+                    "Call only the workers of this member, specified by public key or signed name. Can be repeated."
+                            + " Default: any.")
     private List<String> workers = List.of();
 
     @Option(

@@ -19,8 +19,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "List who is present in an encrypted room, and the services that they offer.",
             "",
-            "Present are the programs that serve or have asked for presence. Names are signed by an owner;"
-                    + " descriptions are each member's own words."
+            "A program is present if it offers a service or has asked who is present. Names are signed by an"
+                    + " owner. Descriptions are not verified."
         },
         footer = {"", "Examples:", "  unibus who --identity alice.seed team", "  unibus who team --json"})
 public final class WhoCommand extends BusRoomCommand {

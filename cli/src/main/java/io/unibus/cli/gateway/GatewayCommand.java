@@ -34,7 +34,7 @@ import picocli.CommandLine.ParameterException;
         description = {
             "Let a program in any language use rooms, calls and jobs as one identity.",
             "",
-            "The packages for Python and TypeScript start it by themselves."
+            "The packages for Python and TypeScript start it automatically."
         },
         footer = {
             "",
@@ -55,7 +55,7 @@ public final class GatewayCommand extends BaseCommand {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "The bearer token that requests to --http must have. A missing file is made.")
+            description = "File with the bearer token that HTTP clients must send. It is created if it is missing.")
     private @Nullable Path tokenFile;
 
     @Mixin

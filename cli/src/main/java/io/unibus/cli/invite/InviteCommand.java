@@ -26,11 +26,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "invite",
         description = {
-            "Print a string with which somebody joins the bus and, if one is named, a room. It is a secret. Without an"
-                    + " identity, on the host of a node, this invites to the bus, such as the first admin.",
+            "Print a secret invitation to the bus and, optionally, to a room. To invite the first admin, run this"
+                    + " command on the host of a node, where it needs no identity.",
             "",
-            "Only the inviter can admit joiners to a room: this command waits for them. If it does not run, the inviter's"
-                    + " next command or client does so, until the string expires."
+            "Your machine has to sign a new member into the room, so the command waits until they join. If you"
+                    + " stop it, run any `unibus room` command or client after they have joined, and before the invitation"
+                    + " expires."
         },
         subcommands = {InviteListCommand.class, InviteRevokeCommand.class},
         footer = {
@@ -48,10 +49,10 @@ public final class InviteCommand extends InviterCommand {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Required: the joiner's name in the room, and the handle of a new user.")
+            description = "Required: the new member's name in the room. A new user also gets it as their handle.")
     private @Nullable String name;
 
-    @Option(names = "--admin", description = "Make the joiner an admin of the bus.")
+    @Option(names = "--admin", description = "Make the new user an admin of the bus.")
     private boolean admin;
 
     @Option(names = "--uses", paramLabel = "N", description = "How many may join, up to 100. Default: 1.")
@@ -61,10 +62,10 @@ public final class InviteCommand extends InviterCommand {
             names = "--expires",
             paramLabel = "TIME",
             converter = ArgumentConverters.ToTimeout.class,
-            description = "How long the string is valid, such as 30m or 7d. Default: 24h.")
+            description = "How long the invitation is valid, such as 30m or 7d. Default: 24h.")
     private Duration expires = Duration.ofDays(1);
 
-    @Option(names = "--no-wait", description = "End after printing the string.")
+    @Option(names = "--no-wait", description = "Exit after printing the invitation.")
     private boolean noWait;
 
     @Option(
@@ -72,14 +73,16 @@ public final class InviteCommand extends InviterCommand {
             paramLabel = "URL",
             split = ",",
             converter = ArgumentConverters.ToNodeUrl.class,
-            description = "Where joiners reach the bus, such as a proxy. Default: your URLs, and those of the nodes.")
+            description =
+                    "The URL at which new members reach the bus, such as that of a proxy. Default: your URLs, and those"
+                            + " of the nodes.")
     private List<URI> publicUrls = List.of();
 
     @Option(
             names = "--public-ca",
             paramLabel = "CERT",
-            description = "PEM file with the authority of the certificate that joiners see. Default: yours; with"
-                    + " --public-url, the authorities that the joiner's Java trusts.")
+            description = "PEM file with the CA certificate that new members should trust. Default: your own or, with"
+                    + " --public-url, those that their Java trusts.")
     private @Nullable Path publicCa;
 
     @Override

@@ -16,8 +16,8 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "list",
         description =
-                "List your invitations; as an admin or on the host of a node, those of everybody. They are kept for"
-                        + " 7 days after their expiry.",
+                "List your invitations. For an admin, or on the host of a node, the list has everybody's invitations."
+                        + " An invitation stays listed for 7 days after it expires.",
         footer = {"", "Example:", "  unibus invite list"})
 final class InviteListCommand extends InviterCommand {
     private static final int SHORT_ID = 12;

@@ -19,10 +19,10 @@ import picocli.CommandLine.Parameters;
 /** {@code unibus invite revoke}: ends an invitation. */
 @Command(
         name = "revoke",
-        description = "Revoke an invitation, for ever. Those who have joined by it stay.",
+        description = "Revoke an invitation permanently. Members who have already joined with it stay.",
         footer = {"", "Example:", "  unibus invite revoke 3f9a1c07b2de"})
 final class InviteRevokeCommand extends InviterCommand {
-    @Parameters(paramLabel = "ID", description = "The id that `unibus invite list` shows, or the string itself.")
+    @Parameters(paramLabel = "ID", description = "The id that `unibus invite list` shows, or the invitation itself.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String reference;
 

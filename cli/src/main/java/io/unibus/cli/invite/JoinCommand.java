@@ -24,11 +24,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "join",
         description = {
-            "Join a bus, and a room, by the string of `unibus invite`. Saves a profile with a new identity, which other"
-                    + " commands then use; if the profile exists, its identity joins. It is harmless to repeat.",
+            "Join a bus or a room with an invitation from `unibus invite`. The command saves a profile with a new"
+                    + " identity, which other commands then use. If the profile exists, its identity joins. Joining twice is"
+                    + " harmless.",
             "",
-            "For a room, the inviter must admit you. If that has not happened within --wait, the exit code is 75; it can"
-                    + " still happen until the string expires, without a further command here."
+            "For a room, the inviter must admit you. If that has not happened within --wait, the exit code is 75."
+                    + " The inviter can still admit you until the invitation expires, and you need not join again."
         },
         footer = {"", "Examples:", "  unibus join", "  unibus join --profile work < mail.txt"})
 public final class JoinCommand extends BaseCommand {

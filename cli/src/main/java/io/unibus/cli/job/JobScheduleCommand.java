@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         description = {
-            "Store a schedule that makes a job at each tick, in place of one with that name.",
+            "Store a schedule that makes a job at each tick. It replaces a schedule with the same name.",
             "",
             "The body is TEXT, or else standard input unless that is a terminal. Ticks that pass while no worker of the service"
                     + " runs make one job together."

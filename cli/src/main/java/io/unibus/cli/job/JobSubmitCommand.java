@@ -66,7 +66,7 @@ final class JobSubmitCommand extends JobRoomCommand {
     @Option(
             names = "--key",
             paramLabel = "KEY",
-            description = "If you have submitted a job with this key, take that one instead.")
+            description = "If you have submitted a job with this key, use that job instead of creating another.")
     private @Nullable String key;
 
     @Option(

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /** {@code unibus job unschedule}: removes a schedule. */
 @Command(
         name = "unschedule",
-        description = "Remove a schedule. The jobs that it has made go on.",
+        description = "Remove a schedule. The jobs that it has made continue.",
         footer = {"", "Examples:", "  unibus job unschedule queue weekly"})
 final class JobUnscheduleCommand extends JobRoomCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name of the schedule.")

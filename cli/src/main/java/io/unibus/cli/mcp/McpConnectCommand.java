@@ -32,11 +32,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "connect",
         description = {
-            "Be, on standard input and output or over HTTP, the MCP server that a member of an encrypted room exposes.",
+            "Connect an assistant to an MCP server that a member of an encrypted room exposes.",
             "",
-            "Name this command in the configuration of an assistant. It remembers which members first offered NAME,"
-                    + " and takes others only with --from. When the server is lost, open requests fail, and the next"
-                    + " one finds a server again."
+            "Add this command to the assistant's configuration as a stdio server, or pass --http. To prevent"
+                    + " impersonation, it remembers who offered NAME when you first used it, and connects only to those"
+                    + " members. When the server is lost, open requests fail, and the next request finds a server again."
         },
         footer = {
             "",
@@ -53,8 +53,8 @@ final class McpConnectCommand extends BusRoomCommand {
     @Option(
             names = "--from",
             paramLabel = "MEMBER",
-            description = "Take the server only from this member, by endpoint or signed name; repeatable. Default:"
-                    + " those that offered it first.")
+            description = "Use only the server of this member, specified by public key or signed name. Can be repeated."
+                    + " Default: the members that offered it first.")
     private List<String> workers = List.of();
 
     @Option(
@@ -62,7 +62,7 @@ final class McpConnectCommand extends BusRoomCommand {
             paramLabel = "TIME",
             converter = ArgumentConverters.ToHistoryAge.class,
             description =
-                    "Over stdio, let a request wait this long for a node and a server with a free place. Default: 10s.")
+                    "Over stdio, let a request wait this long for a node and a server with a free slot. Default: 10s.")
     private Duration patience = Duration.ofSeconds(10);
 
     @Option(
@@ -75,7 +75,8 @@ final class McpConnectCommand extends BusRoomCommand {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "With --http: the bearer token that clients must send. It is made if missing.")
+            description =
+                    "With --http: file with the bearer token that clients must send. It is created if it is missing.")
     private @Nullable Path tokenFile;
 
     @Override

@@ -26,10 +26,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rooms",
         description = {
-            "Be an MCP server, on standard input and output, that lets a model take part in rooms.",
+            "Run an MCP server on stdio that lets a model take part in rooms.",
             "",
-            "Its tools are rooms, who, send, read, call and submit_job; none invites or removes. The model acts with"
-                    + " this identity, and reads what other members write."
+            "Its tools are rooms, who, send, read, call and submit_job. No tool invites or removes members. The"
+                    + " model acts with this identity, and reads what other members write."
         },
         footer = {
             "",
@@ -42,8 +42,9 @@ final class McpRoomsCommand extends BaseCommand {
             names = "--room",
             paramLabel = "ROOM",
             description =
-                    "Offer only this room, by subject or id, and listen to it from the start; repeatable. Default:"
-                            + " all rooms of the identity, whoever invited it, each from its first use.")
+                    "Offer only this room, specified by subject or id, and collect its messages from the start. Can be"
+                            + " repeated. By default, the model can use all your rooms, whoever invited you, and messages are"
+                            + " collected from the first use of a room.")
     private List<String> rooms = List.of();
 
     @Mixin

@@ -20,7 +20,7 @@ public final class AdminOptions {
     @Option(
             names = "--identity",
             paramLabel = "FILE",
-            description = "Seed file of an admin. It, or a named profile, is needed for a node on another host.")
+            description = "Seed file of an admin. For a node on another host, pass this option or --profile.")
     private @Nullable Path identityFile;
 
     /** Returns the options that choose the node. */

@@ -11,9 +11,9 @@ public final class CaOption {
             names = "--ca",
             paramLabel = "CERT",
             defaultValue = "${env:UNIBUS_CA}",
-            description = "PEM file with the certificate of the authority that signed the node's certificate, as"
-                    + " printed by `unibus ca`. Default: UNIBUS_CA, or the authorities that Java trusts."
-                    + " The node in the data directory on this host needs none.")
+            description =
+                    "PEM file with the node's CA certificate, as printed by `unibus ca`. Default: UNIBUS_CA, or the CA"
+                            + " certificates that Java trusts. The node in the data directory on this host needs none.")
     private @Nullable Path file;
 
     public Optional<Path> file() {

@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
             "Print the messages of rooms, one per line, until Ctrl-C or until the reader of the output has ended.",
             "",
             "In an encrypted room, each message is shown with the sender's signed name, or else the sender's"
-                    + " endpoint. With several rooms, a line begins with the room's subject. Refused and lost"
-                    + " messages, and members who join, go or are revoked, are reported on standard error."
+                    + " endpoint. With several rooms, a line begins with the room's subject. Refused and lost messages, and"
+                    + " members who join, leave or are revoked, are reported on standard error."
         },
         footer = {
             "",
@@ -72,22 +72,23 @@ public final class ListenCommand extends PeerCommand implements IExitCodeGenerat
                     "With --from saved: where to begin if nothing is saved yet: now, all, or an age. Default: now.")
     private @Nullable StartPosition firstStart;
 
-    @Option(names = "--until-end", description = "End after the last message that is stored now.")
+    @Option(names = "--until-end", description = "Exit after the last message that is stored now.")
     private boolean untilEnd;
 
     @Option(
             names = "--count",
             paramLabel = "N",
             converter = ArgumentConverters.ToCount.class,
-            description = "End after this many messages.")
+            description = "Exit after this many messages.")
     private @Nullable Long count;
 
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
             converter = ArgumentConverters.ToTimeout.class,
-            description = "End after listening for this long, like 30s or 5m. The exit code is 75 if --count or"
-                    + " --until-end is not reached by then.")
+            description =
+                    "Exit after listening for this long, like 30s or 5m. The exit code is 75 if --count or --until-end is"
+                            + " not reached by then.")
     private @Nullable Duration timeout;
 
     @Option(names = "--json", description = "Print a JSON object for each message.")

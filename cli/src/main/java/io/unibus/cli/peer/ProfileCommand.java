@@ -34,8 +34,9 @@ import picocli.CommandLine.Parameters;
 /** {@code unibus profile}: shows profiles, without their seeds. */
 @Command(
         name = "profile",
-        description = "List and show the profiles that `unibus join` has saved: each an identity with the URLs and the"
-                + " authority of its bus.",
+        description =
+                "List and show the profiles that `unibus join` has saved. A profile holds an identity, the URLs of"
+                        + " its bus and their CA certificate.",
         subcommands = {ProfileCommand.ListAll.class, ProfileCommand.Show.class},
         footer = {"", "Examples:", "  unibus profile list", "  unibus profile show"})
 public final class ProfileCommand extends BaseCommand {
@@ -107,7 +108,9 @@ public final class ProfileCommand extends BaseCommand {
 
     @Command(
             name = "show",
-            description = "Show a profile: its file, endpoint, URLs, authorities and state directory. Never its seed.",
+            description =
+                    "Show a profile: its file, endpoint, URLs, CA certificates and state directory. The private key is"
+                            + " never shown.",
             footer = {"", "Examples:", "  unibus profile show", "  unibus profile show work --json"})
     static final class Show extends BaseCommand {
         @Parameters(

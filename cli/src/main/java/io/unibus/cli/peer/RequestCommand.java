@@ -15,9 +15,8 @@ import picocli.CommandLine.Parameters;
 /** {@code unibus request}: sends one signed request to the HTTP API, since curl cannot sign it. */
 @Command(
         name = "request",
-        description =
-                "Send one signed request to the HTTP API and print the answer unchanged: JSON, or nothing. A refusal is"
-                        + " printed as an error, with exit code 1.",
+        description = "Send one signed request to the HTTP API and print the response unchanged: JSON, or nothing. A"
+                + " refusal is printed as an error, with exit code 1.",
         footer = {
             "",
             "Examples:",

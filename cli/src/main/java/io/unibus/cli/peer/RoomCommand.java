@@ -135,7 +135,7 @@ public final class RoomCommand extends BaseCommand {
             description = "List your rooms, with size, limit, messages and current replicas of their histories.",
             footer = {"", "Example:", "  unibus room list"})
     static final class ListMine extends RoomSubcommand {
-        @Option(names = "--all", description = "List all rooms; for admins.")
+        @Option(names = "--all", description = "List all rooms of the bus. Only admins can do this.")
         private boolean all;
 
         @Override
@@ -184,7 +184,7 @@ public final class RoomCommand extends BaseCommand {
 
     @Command(
             name = "members",
-            description = "List the members of a room, and who of them is revoked.",
+            description = "List the members of a room, and show which of them are revoked.",
             footer = {"", "Example:", "  unibus room members team.chat"})
     static final class Members extends OneRoomCommand {
         @Override
@@ -195,7 +195,7 @@ public final class RoomCommand extends BaseCommand {
 
     @Command(
             name = "remove",
-            description = "Remove a member, or leave; an encrypted room is rekeyed in the same step.",
+            description = "Remove a member, or leave a room. An encrypted room is rekeyed in the same step.",
             footer = {"", "Example:", "  unibus room remove team.chat Bob"})
     static final class Remove extends OneRoomCommand {
         @Parameters(

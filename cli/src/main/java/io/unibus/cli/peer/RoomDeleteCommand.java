@@ -18,9 +18,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "delete",
         description = {
-            "Delete a room with its members, keys and history, for ever. For its owners, and for admins.",
+            "Delete a room with its members, keys and history permanently. Only its owners and admins can do"
+                    + " this.",
             "",
-            "Its subject can be used again, its id cannot."
+            "Its subject can be used again, but its id cannot."
         },
         footer = {"", "Example:", "  unibus room delete --identity alice.seed team.chat"})
 final class RoomDeleteCommand extends RoomSubcommand {

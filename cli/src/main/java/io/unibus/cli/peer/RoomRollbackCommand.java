@@ -34,7 +34,8 @@ final class RoomRollbackCommand extends OneRoomCommand {
 
     @Option(
             names = "--keep-members",
-            description = "Let those whose removal was lost stay and read: do not remove them, and send all the same.")
+            description =
+                    "Accept the members whose removal was lost. They stay in the room, and can read what you send.")
     private boolean keepMembers;
 
     @Override

@@ -35,9 +35,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Send a message to a room: the given text, a file, or each line of standard input.",
             "",
-            "The command ends when the bus has accepted all messages or, in a room with history, when a quorum has"
-                    + " stored them. A line that is too long or malformed is reported with its number; the others are"
-                    + " sent, and the exit code is 2."
+            "The command exits when the bus has accepted all messages or, in a room with history, when a quorum"
+                    + " has stored them. A line that is too long or malformed is reported with its number. The other lines"
+                    + " are sent, and the exit code is 2."
         },
         footer = {
             "",
@@ -66,7 +66,7 @@ public final class SendCommand extends PeerCommand {
     @Option(
             names = "--file",
             paramLabel = "FILE",
-            description = "Send the bytes of a file as one message; - is all of standard input.")
+            description = "Send the bytes of a file as one message. Pass - to read standard input.")
     private @Nullable String file;
 
     @Option(
