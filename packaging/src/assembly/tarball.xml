@@ -20,6 +20,12 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
+      <!-- The README of the source tree has commands that need the sources. -->
+      <source>src/tarball/README.md.in</source>
+      <destName>README.md</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>src/tarball/install.sh</source>
       <fileMode>0755</fileMode>
     </file>
@@ -63,6 +69,7 @@
         <include>sdk/*/examples/*</include>
       </includes>
       <excludes>
+        <exclude>README.md</exclude>
         <exclude>**/node_modules/**</exclude>
         <exclude>**/__pycache__/**</exclude>
         <exclude>**/*.seed</exclude>

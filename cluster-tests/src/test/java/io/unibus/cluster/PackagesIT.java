@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,14 @@ final class PackagesIT {
         unpackTarball(directory);
 
         assertManualIsWhole(directory);
+        String readme = Files.readString(directory.resolve("README.md"));
+        assertThat(readme).doesNotContain("mvn ", "/target/", "pip install ./");
+        assertThat(Pattern.compile("\\b(bin|lib|client)/[\\w./-]+")
+                        .matcher(readme)
+                        .results())
+                .as("the files that the commands of the README use")
+                .isNotEmpty()
+                .allSatisfy(path -> assertThat(directory.resolve(path.group())).exists());
     }
 
     @Test

@@ -1,0 +1,8 @@
+"""The settings of Sphinx for the reference of the Python package."""
+
+project = "unibus"
+extensions = ["sphinx.ext.autodoc"]
+default_role = "py:obj"
+autodoc_default_options = {"members": True, "undoc-members": True, "inherited-members": "BaseException"}
+html_copy_source = False
+html_show_copyright = False
