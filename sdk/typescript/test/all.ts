@@ -8,4 +8,5 @@ import './workers.js';
 import './hook.js';
 import './lifetime.js';
 import './examples.js';
+import './guides.js';
 import './testing.js';

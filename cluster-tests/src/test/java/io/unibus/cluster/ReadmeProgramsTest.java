@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -16,5 +18,22 @@ final class ReadmeProgramsTest {
     @ValueSource(strings = {"client/examples/AnswerBot.java", "sdk/python/examples/ask.py"})
     void theReadmeShowsTheWholeExample(String example) throws IOException {
         assertThat(Files.readString(ROOT.resolve("README.md"))).contains(Files.readString(ROOT.resolve(example)));
+    }
+
+    @Test
+    void theJavaGuideShowsOnlyCodeOfTheExamples() throws IOException {
+        String examples = Files.readString(ROOT.resolve("client/examples/AnswerBot.java"))
+                + Files.readString(ROOT.resolve("client/examples/EchoBot.java"));
+        String page = Files.readString(ROOT.resolve("docs/guides/client.md"));
+
+        assertThat(Pattern.compile("(?s)```java\n(.*?)```").matcher(page).results())
+                .isNotEmpty()
+                .allSatisfy(block -> assertThat(examples).containsIgnoringWhitespaces(block.group(1)));
+    }
+
+    @Test
+    void theTarballHasTheSameTour() throws IOException {
+        assertThat(Files.readString(ROOT.resolve("packaging/src/tarball/README.md.in")))
+                .contains(Readme.tour("README.md").strip());
     }
 }

@@ -1,0 +1,123 @@
+"""Runs the Python examples of the manual's guides, as they stand in the pages."""
+
+import ast
+import asyncio
+import functools
+import inspect
+import io
+import re
+from datetime import datetime, timezone
+from typing import Any
+from unittest.mock import AsyncMock
+
+import unibus
+from tests import ROOT
+from tests.harness import BusTest, asynchronous, next_line, program
+from unibus.testing import FakeJob
+
+
+class Guide:
+    """The examples of a page, which share their variables. A comment such as ``# The caller:`` divides a block into examples."""
+
+    def __init__(self, page: str, **variables: object) -> None:
+        self._page = ROOT / "../../docs/guides" / page
+        self.variables: dict[str, Any] = {"asyncio": asyncio, "unibus": unibus, **variables}
+
+    def example(self, text: str) -> str:
+        """Returns the first example that contains the text."""
+        blocks = re.findall(r"(?s)```python\n(.*?)```", self._page.read_text())
+        found: list[str] = [code for block in blocks for code in re.split(r"(?m)^# .*:\n", block) if text in code]
+        assert found, f"{self._page.name} has no example with {text}"
+        return found[0]
+
+    async def run(self, text: str) -> str:
+        """Runs an example, and returns what it has printed."""
+        output = io.StringIO()
+        self.variables["print"] = functools.partial(print, file=output)
+        result = eval(compile(self.example(text), self._page.name, "exec", ast.PyCF_ALLOW_TOP_LEVEL_AWAIT), self.variables)
+        if inspect.iscoroutine(result):
+            await result
+        return output.getvalue().strip()
+
+    async def handler(self, name: str) -> Any:
+        await self.run(f"def {name}(")
+        return self.variables[name]
+
+
+class GuidesTest(BusTest):
+    @asynchronous
+    async def test_messages(self) -> None:
+        room, _ = await self.shared_room(history=True)
+        book = AsyncMock(side_effect=InterruptedError)
+        guide = Guide("messages.md", room=room, book=book)
+        async with program("-c", guide.example("def main").replace("team.chat", room.id)) as sender:
+            self.assertEqual(await next_line(sender), "Build 42 is green")
+        self.assertEqual(await guide.run("room.history"), "Build 42 is green")
+        with self.assertRaises(InterruptedError):
+            await guide.run("saved=")
+        self.assertEqual(book.call_args.args[0].text, "Build 42 is green")
+
+    @asynchronous
+    async def test_first_call(self) -> None:
+        room, _ = await self.shared_room()
+        guide = Guide("calls.md", room=room)
+        async with program("-c", guide.example("def main").replace("team.chat", room.id)):
+            self.assertEqual(await guide.run('request("greet"'), "Hello, Alice")
+
+    @asynchronous
+    async def test_streams_bursts_and_errors_of_calls(self) -> None:
+        room, _ = await self.shared_room()
+        guide = Guide("calls.md", room=room, texts=["a", "b", "c"])
+        async with room.serve("ask", await guide.handler("ask")):
+            self.assertEqual(await guide.run('stream("ask"'), "You asked: Why?")
+        async with room.serve("echo", await guide.handler("echo")):
+            self.assertEqual(await guide.run('call("echo"'), "one\n['last']")
+        async with room.serve("embed", unibus.IncomingCall.text, concurrency=1):
+            await guide.run("asyncio.gather")
+            self.assertEqual([reply.text for reply in guide.variables["replies"]], ["a", "b", "c"])
+        async with room.serve("build-log", lambda _: Guide("calls.md").run("raise unibus.CallError")):
+            self.assertEqual(await guide.run("except unibus.CallError"), "not-found yes")
+
+    @asynchronous
+    async def test_jobs(self) -> None:
+        room, _ = await self.shared_room(queue=True)
+        guide = Guide("jobs.md", room=room, shout=AsyncMock(return_value="OK"))
+        async with program("-c", guide.example("def main").replace('"queue"', repr(room.id))):
+            self.assertEqual(await guide.run("greeting-17"), "HELLO")
+            self.assertEqual(await guide.run("job.info"), "done")
+            await guide.run("submit_all")
+            self.assertEqual([(await page.result()).text for page in guide.variables["pages"]], ["ONE", "TWO"])
+        await guide.run("traceparent")
+        (traced,) = await room.jobs()
+        self.assertIn("traceparent", (await (await room.job(traced.id)).content()).headers)
+        await guide.run("priority=")
+        self.assertEqual((await (await room.submit("answer", "Bye", group="conversation-7")).result()).text, "OK")
+
+    @asynchronous
+    async def test_retries(self) -> None:
+        room, _ = await self.shared_room(queue=True)
+        guide = Guide("job-retries.md", room=room, bank_is_busy=AsyncMock(side_effect=[True, False]))
+        charge = await guide.handler("charge")
+        with self.fails("bank-busy"):
+            await FakeJob("order-17").run(charge)
+        async with room.work("charge", charge):
+            await guide.run("attempts=")
+            self.assertEqual((await guide.variables["job"].result()).text, "charged")
+            with self.fails("bad-order"):
+                await (await room.submit("charge", "17")).result()
+        self.assertEqual(await guide.run(".retry()"), "1 bad-order This is no order number.")
+
+    @asynchronous
+    async def test_schedules(self) -> None:
+        room, _ = await self.shared_room(queue=True)
+        guide = Guide("job-schedules.md", room=room, datetime=datetime, timezone=timezone)
+        await guide.run("delay=")
+        await guide.run("cron=")
+        self.assertEqual([job.service for job in await room.jobs()], ["remind", "remind"])
+        self.assertEqual([schedule.zone for schedule in await room.schedules()], ["Europe/Berlin"])
+
+    @asynchronous
+    async def test_steps(self) -> None:
+        job = FakeJob("tea")
+        result = await job.run(await Guide("job-steps.md", ask_model=str).handler("article"))
+        self.assertEqual((result.text, job.sleeps), ("Improve: Write about tea", {"cool-off": 3600}))

@@ -1,0 +1,56 @@
+// Runs the TypeScript examples of the manual's guides, as they stand in the pages. They have no type annotations.
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { compileFunction } from 'node:vm';
+import * as unibus from 'unibus';
+import { alice, packageRoot, test, until } from './fixture.js';
+
+/** Runs the first block of a page that contains the text, and returns what it has printed. Worker and caller share one client. */
+async function run(page: string, text: string, variables: object): Promise<string> {
+  const blocks = (await readFile(join(packageRoot, '../../docs/guides', page), 'utf8')).match(/(?<=```ts\n).*?(?=```)/gs);
+  const code = blocks?.find((block) => block.includes(text));
+  assert(code, `${page} has no example with ${text}`);
+  let output = '';
+  const write = (printed: string) => (output += printed);
+  const scope = { ...unibus, bus: { run() {} }, console: { log: write }, process: { stdout: { write } }, ...variables };
+  await compileFunction(`return (async () => {${code}})()`, Object.keys(scope), { filename: page })(...Object.values(scope));
+  return output;
+}
+
+test('the guide to messages', async () => {
+  const room = await alice.createRoom('guide.messages', { history: true });
+  const book = ({ text }: unibus.Message) => Promise.reject(new Error(`booked ${text}`));
+
+  assert.equal(await run('messages.md', 'room.publish', { room }), 'Build 42 is green');
+  assert.equal(await run('messages.md', 'room.history', { room }), 'Build 42 is green');
+  await assert.rejects(run('messages.md', 'saved:', { room, book }), /booked Build 42/);
+});
+
+test('the guide to calls', async () => {
+  const room = await alice.createRoom('guide.calls');
+
+  assert.equal(await run('calls.md', "serve('greet'", { room }), 'Hello, Alice');
+  assert.equal(await run('calls.md', "serve('ask'", { room }), 'You asked: Why? ');
+});
+
+test('the guides to jobs', async () => {
+  const room = await alice.createRoom('guide.jobs', { queue: true });
+
+  assert.equal(await run('jobs.md', 'greeting-17', { room }), 'HELLO');
+  await run('jobs.md', 'priority:', { room });
+  await run('jobs.md', 'submitAll', { room });
+  await run('job-retries.md', 'PermanentError', { room, bankIsBusy: () => false });
+  await run('job-retries.md', 'attempts:', { room });
+  await until(async () => (await room.jobs({ phases: ['done'] })).length === 6);
+
+  await run('job-schedules.md', 'delayMs:', { room });
+  await run('job-schedules.md', 'cron:', { room });
+  assert.equal((await room.jobs()).length, 2);
+  assert.equal((await room.schedules())[0]?.zone, 'Europe/Berlin');
+  await assert.rejects((await room.submit('charge', '17')).result(), { code: 'bad-order' });
+
+  await run('job-steps.md', 'job.step', { room, askModel: String });
+  const { id } = await room.submit('article', 'tea');
+  await until(async () => (await room.job(id)).steps?.includes('cool-off') === true);
+});

@@ -1,0 +1,98 @@
+package io.unibus.testing;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.BusRoom;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobSchedule;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the Java examples of the manual's guides, as they stand in the pages. */
+@Tag("long")
+@Timeout(180)
+final class GuidesIT {
+    private static final Duration LIMIT = Duration.ofMinutes(1);
+
+    @RegisterExtension
+    final TestBus bus = new TestBus();
+
+    @TempDir
+    Path directory;
+
+    private UnibusClient client;
+    private BusRoom room;
+
+    @BeforeEach
+    void connect() {
+        bus.queue("queue", "alice");
+        room = bus.room("team.chat", "alice").get(0);
+        client = bus.connect("alice");
+    }
+
+    @Test
+    void messages() throws Exception {
+        run("messages.md", "room.publish", "Build 42 is green\n");
+        run("messages.md", "room.history", "Build 42 is green\n");
+        run("messages.md", "billing", "booked Build 42 is green\n");
+        run("messages.md", "subscribeManually", "booked Build 42 is green\n");
+    }
+
+    @Test
+    void calls() throws Exception {
+        run("calls.md", "serve(\"greet\"", "Hello, Alice\n");
+        run("calls.md", "serve(\"ask\"", "You asked: Why?");
+    }
+
+    @Test
+    void jobs() throws Exception {
+        JobQueue jobs = client.room("queue").jobs();
+
+        run("jobs.md", "greeting-17", "HELLO\n");
+        run("jobs.md", ".priority(", "");
+        run("jobs.md", "submitAll", "");
+        run("job-retries.md", ".permanent(", "");
+        run("job-retries.md", ".attempts(", "");
+        awaitValue(6, () -> jobs.list(Set.of(JobPhase.DONE), 10).size());
+
+        run("job-schedules.md", ".delay(", "");
+        run("job-schedules.md", ".schedule(", "");
+        assertThat(jobs.list(Set.of(JobPhase.DELAYED, JobPhase.WAITING), 10)).hasSize(2);
+        assertThat(jobs.schedules()).map(JobSchedule::zone).containsExactly("Europe/Berlin");
+        assertThatThrownBy(() -> jobs.submit("charge", "17").await(LIMIT)).hasMessageContaining("no order number");
+
+        run("job-steps.md", "job.step", "");
+        JobHandle article = jobs.submit("article", "tea");
+        awaitValue(
+                Set.of("draft", "cool-off"), () -> Set.copyOf(article.details().steps()));
+    }
+
+    private void run(String page, String text, String expectedOutput) throws Exception {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        GuideExample.compile(page, text, directory).run(client, room, new PrintStream(output, true, UTF_8));
+        awaitValue(expectedOutput, () -> output.toString(UTF_8));
+    }
+
+    private static void awaitValue(Object expected, Supplier<Object> actual) throws InterruptedException {
+        long begin = System.nanoTime();
+        while (!expected.equals(actual.get()) && System.nanoTime() - begin < LIMIT.toNanos()) {
+            Thread.sleep(10);
+        }
+        assertThat(actual.get()).isEqualTo(expected);
+    }
+}
