@@ -18,6 +18,7 @@ enum BenchmarkPart {
     CLIENT,
     CALLS,
     WEBSOCKET,
+    PORTS,
     HISTORY,
     GATEWAY,
     JOB_RATES,
@@ -53,6 +54,7 @@ enum BenchmarkPart {
             case CLIENT -> new ClientBenchmark(run).run();
             case CALLS -> new CallBenchmark(run).run();
             case WEBSOCKET -> new WebSocketBenchmark(run).run();
+            case PORTS -> new PortBenchmark(run).run();
             case HISTORY -> new HistoryBenchmark(run).run();
             case GATEWAY -> new GatewayBenchmark(run).run();
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();

@@ -5,6 +5,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
+import io.unibus.gateway.port.FirstWorkers;
 import io.unibus.protocol.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,7 +33,7 @@ public final class RemoteServer {
         this.room = room;
         this.service = service;
         this.isNamedByUser = !from.isEmpty();
-        this.memory = FirstWorkers.of(stateDirectory, room.id(), service.name());
+        this.memory = FirstWorkers.of(stateDirectory.resolve("mcp"), room.id(), service.name());
         this.workers = List.copyOf(from);
     }
 

@@ -40,6 +40,7 @@ public final class FakeCall implements IncomingCall {
     private Endpoint endpoint = Identity.generate(new SecureRandom()).endpoint();
     private MemberName name = MemberName.of("alice");
     private volatile boolean cancelled;
+    private volatile boolean finished;
 
     /** Creates a call whose caller sends these parts of text. */
     public FakeCall(String... parts) {
@@ -134,7 +135,14 @@ public final class FakeCall implements IncomingCall {
     public void send(MessageType type, byte[] bytes) {
         requireOpen();
         output.flush();
+        requireUnfinished();
         sent.add(new CallPart(type, bytes.clone()));
+    }
+
+    @Override
+    public void finish() {
+        output.flush();
+        finished = true;
     }
 
     @Override
@@ -180,6 +188,12 @@ public final class FakeCall implements IncomingCall {
         return whole.clone();
     }
 
+    private void requireUnfinished() {
+        if (finished) {
+            throw new IllegalStateException("this side of the call has ended");
+        }
+    }
+
     private void requireOpen() {
         if (cancelled) {
             throw new CallException(CallException.CANCELLED, "the call was cancelled");
@@ -197,6 +211,7 @@ public final class FakeCall implements IncomingCall {
         @Override
         public synchronized void flush() {
             if (size() > 0) {
+                requireUnfinished();
                 sent.add(new CallPart(MessageType.BYTES, toByteArray()));
                 reset();
             }

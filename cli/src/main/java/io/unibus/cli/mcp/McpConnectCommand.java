@@ -1,6 +1,7 @@
 package io.unibus.cli.mcp;
 
 import io.unibus.cli.call.BusRoomCommand;
+import io.unibus.cli.call.ServingLoop;
 import io.unibus.cli.gateway.LoopbackListener;
 import io.unibus.cli.gateway.TokenFile;
 import io.unibus.cli.options.ArgumentConverters;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * The service, body and options of a call. Immutable: each option returns a new request.
@@ -26,6 +27,8 @@ public final class CallRequest {
     /** The time-out of a request that names none. Streams and two-way calls have none by default. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final Pattern INSTANCE = Pattern.compile("[0-9a-f]{32}");
+
     private final String service;
     private final Optional<CallPart> body;
     private final Optional<InputStream> source;
@@ -36,6 +39,8 @@ public final class CallRequest {
         Optional<Duration> timeout = Optional.empty();
         Map<String, String> headers = Map.of();
         Set<Endpoint> workers = Set.of();
+        Optional<String> instance = Optional.empty();
+        boolean takesHalfClose;
         boolean isIdempotent;
         Optional<Boolean> waits = Optional.empty();
     }
@@ -131,11 +136,44 @@ public final class CallRequest {
         return with(next -> next.waits = Optional.of(waits));
     }
 
+    /**
+     * Gives the call only to one instance, such as the worker of an earlier reply. If that is gone, the call fails as {@code no-worker}.
+     * A client begins a new instance each day.
+     *
+     * @param id an {@link InstanceInfo#id}
+     * @throws MalformedException when it has another form
+     */
+    public CallRequest instance(String id) {
+        if (!INSTANCE.matcher(id).matches()) {
+            throw new MalformedException("instance", "must be the id of an instance: 32 characters of 0-9 a-f");
+        }
+        return with(next -> next.instance = Optional.of(id));
+    }
+
+    /** Returns the id of the only instance that may get the call. */
+    public Optional<String> instance() {
+        return options.instance;
+    }
+
+    /**
+     * Lets the parts of the reply end at the handler's {@link IncomingCall#finish}, while this side can still send. The end of the parts
+     * then does not mean success: use {@link OutgoingCall#awaitEnd}. It has no effect on a request for a whole reply.
+     */
+    public CallRequest halfClose() {
+        return with(next -> next.takesHalfClose = true);
+    }
+
+    public boolean takesHalfClose() {
+        return options.takesHalfClose;
+    }
+
     private CallRequest with(Consumer<Options> change) {
         Options next = new Options();
         next.timeout = options.timeout;
         next.headers = options.headers;
         next.workers = options.workers;
+        next.instance = options.instance;
+        next.takesHalfClose = options.takesHalfClose;
         next.isIdempotent = options.isIdempotent;
         next.waits = options.waits;
         change.accept(next);

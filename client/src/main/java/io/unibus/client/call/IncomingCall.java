@@ -34,4 +34,10 @@ public interface IncomingCall extends CallStream {
 
     /** Sends a last part like {@link #send(MessageType, byte[])}, but when the handler returns: that saves a frame. */
     void reply(MessageType type, byte[] bytes);
+
+    /**
+     * Ends the reply, while the handler goes on reading. A caller with {@link CallRequest#halfClose} sees the end of the parts at once.
+     * Other callers see it when the handler returns, as they do with the default implementation. Sending afterwards is an error.
+     */
+    default void finish() {}
 }

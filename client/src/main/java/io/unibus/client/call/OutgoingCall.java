@@ -1,6 +1,8 @@
 package io.unibus.client.call;
 
+import io.unibus.client.CallException;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A call as its caller sees it. Read it to its end, or close it: a call without a deadline lasts as long as both sides run. */
 public interface OutgoingCall extends CallStream, AutoCloseable {
@@ -16,6 +18,24 @@ public interface OutgoingCall extends CallStream, AutoCloseable {
      */
     default void whenReadable(Runnable action) {
         action.run();
+    }
+
+    /**
+     * Waits until the handler has returned, and discards the parts that were not read.
+     *
+     * @throws CallException when the call has failed
+     */
+    default void awaitEnd() {
+        forEach(part -> {});
+    }
+
+    /**
+     * Runs an action once if the call fails, also while nobody reads or sends. It runs on a thread of the client.
+     *
+     * @throws UnsupportedOperationException in the default implementation
+     */
+    default void whenFailed(Consumer<CallException> action) {
+        throw new UnsupportedOperationException("this call does not report its failure");
     }
 
     /** Cancels the call unless it is over. */

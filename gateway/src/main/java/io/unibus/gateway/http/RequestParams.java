@@ -100,7 +100,7 @@ final class RequestParams {
         if (name.matches(".*_ms|limit|concurrency|attempts|seq|priority|rate_starts") && value.matches("-?\\d{1,18}")) {
             return Json.of(Long.parseLong(value));
         }
-        if (name.matches("two_way|idempotent|wait|permanent|confirms_end") && value.matches("true|false|")) {
+        if (name.matches("two_way|half_close|idempotent|wait|permanent|confirms_end") && value.matches("true|false|")) {
             return Json.of(!value.equals("false"));
         }
         return Json.of(value);

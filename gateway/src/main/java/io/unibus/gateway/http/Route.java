@@ -24,7 +24,7 @@ public record Route(String method, String path, String operation, Body body, Lis
 
     private static final String ROOM = "/rooms/{room}";
     private static final String START = "from after ago_ms max_age_ms saved";
-    private static final String TARGET = "timeout_ms header workers idempotent wait";
+    private static final String TARGET = "timeout_ms header workers idempotent wait instance";
     private static final String OFFER = "description concurrency allow";
     private static final String JOB = "priority group time_limit_ms backoff_ms header";
 
@@ -50,7 +50,7 @@ public record Route(String method, String path, String operation, Body body, Lis
             get(ROOM + "/messages", "subscribe", START),
             get(ROOM + "/history", "history", START + " limit"),
             get(ROOM + "/page", "page", "before limit"),
-            post(ROOM + "/calls/{service}", "call", Body.OPTIONAL_CONTENT, TARGET + " two_way"),
+            post(ROOM + "/calls/{service}", "call", Body.OPTIONAL_CONTENT, TARGET + " two_way half_close"),
             post(ROOM + "/requests/{service}", "request", Body.OPTIONAL_CONTENT, TARGET),
             get(ROOM + "/serve/{service}", "serve", OFFER + " confirms_end"),
             get(ROOM + "/present", "present", ""),
@@ -83,7 +83,11 @@ public record Route(String method, String path, String operation, Body body, Lis
             post("/streams/{stream}/sleeps/{name}", "sleep", Body.NONE, "duration_ms"),
             post("/streams/{stream}/ack", "ack", Body.NONE, "seq"),
             post("/streams/{stream}/send", "send", Body.CONTENT, ""),
-            post("/streams/{stream}/finish", "finish", Body.OPTIONAL_CONTENT, "error permanent retry_after_ms"),
+            post(
+                    "/streams/{stream}/finish",
+                    "finish",
+                    Body.OPTIONAL_CONTENT,
+                    "error permanent retry_after_ms half_close"),
             delete("/streams/{stream}", "cancel"));
 
     private static Route get(String path, String operation, String query) {

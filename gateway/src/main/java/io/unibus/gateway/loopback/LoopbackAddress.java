@@ -45,11 +45,11 @@ public final class LoopbackAddress {
         return parts.matches() && LOOPBACK.matcher(parts.group(1)).matches();
     }
 
-    InetSocketAddress socketAddress() throws UnknownHostException {
+    public InetSocketAddress socketAddress() throws UnknownHostException {
         return new InetSocketAddress(InetAddress.getByName(host.equals("localhost") ? "127.0.0.1" : host), port);
     }
 
-    LoopbackAddress withPort(int actual) {
+    public LoopbackAddress withPort(int actual) {
         return new LoopbackAddress(host, actual);
     }
 

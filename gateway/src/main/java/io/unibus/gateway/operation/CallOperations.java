@@ -33,6 +33,7 @@ final class CallOperations {
         target = body.isPresent() ? target.bytes(body.get().type(), body.get().bytes()) : target;
         target = Params.duration(params, "timeout_ms").map(target::timeout).orElse(target);
         target = Params.endpoints(params, "workers").map(target::from).orElse(target);
+        target = params.text("instance").map(target::instance).orElse(target);
         target = params.bool("wait").map(target::waitForWorker).orElse(target);
         JsonMap headers = params.object("headers").orElse(Json.object());
         for (String name : headers.fields().keySet()) {
@@ -57,22 +58,31 @@ final class CallOperations {
     }
 
     static void call(OpenRequest request, JsonMap params) {
-        CallRequest target = target(params);
+        boolean isTwoWay = params.bool("two_way").orElse(false);
+        boolean takesHalfClose = params.bool("half_close").orElse(false);
+        if (takesHalfClose && !isTwoWay) {
+            throw GatewayException.invalidParams("half_close is for a call with two_way");
+        }
+        CallRequest target = takesHalfClose ? target(params).halfClose() : target(params);
         BusRoom room = request.room(params);
-        OutgoingCall call = params.bool("two_way").orElse(false) ? room.call(target) : room.stream(target);
+        OutgoingCall call = isTwoWay ? room.call(target) : room.stream(target);
         request.onCutShort(call::cancel);
         request.sendTo(sinkOf(call));
         request.items().open();
         call.whenReadable(() -> {
             if (!request.isEnded()) {
-                request.gateway().threads().execute(() -> passReply(call, request));
+                request.gateway().threads().execute(() -> passReply(call, request, takesHalfClose));
             }
         });
     }
 
-    private static void passReply(OutgoingCall call, OpenRequest request) {
+    private static void passReply(OutgoingCall call, OpenRequest request, boolean takesHalfClose) {
         try (call) {
             if (passParts(call, request)) {
+                if (takesHalfClose) {
+                    request.items().endItems();
+                    call.awaitEnd();
+                }
                 request.succeed(call.worker()
                         .map(worker -> Json.object().with("worker", JsonViews.instance(worker)))
                         .orElse(Json.object()));
@@ -143,8 +153,7 @@ final class CallOperations {
     }
 
     private static void handle(OpenRequest service, IncomingCall call, boolean confirmsEnd) {
-        IncomingStream incoming =
-                new IncomingStream(service, confirmsEnd, part -> call.send(part.type(), part.bytes()));
+        IncomingStream incoming = new IncomingStream(service, confirmsEnd, call);
         try {
             if (IncomingStream.announce(service, incoming.stream(), describe(call), 0)) {
                 // Another thread reads, since the program may finish while that waits for a part.

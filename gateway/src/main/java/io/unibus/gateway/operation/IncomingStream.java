@@ -1,6 +1,7 @@
 package io.unibus.gateway.operation;
 
 import io.unibus.client.CallException;
+import io.unibus.client.call.IncomingCall;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -34,14 +35,23 @@ final class IncomingStream {
     /**
      * @param service the request of {@code serve}
      * @param confirmsEnd whether the program reports the end of a cancelled handler
-     * @param sender sends a part before the last
      */
-    IncomingStream(OpenRequest service, boolean confirmsEnd, Consumer<Content> sender) {
+    IncomingStream(OpenRequest service, boolean confirmsEnd, IncomingCall call) {
         this.confirmsEnd = confirmsEnd;
         this.stream = service.session().incoming(new PartSink() {
             @Override
             public void send(Content part) {
-                sender.accept(part);
+                try {
+                    call.send(part.type(), part.bytes());
+                } catch (IllegalStateException e) {
+                    throw new GatewayException("invalid-request", "the reply is finished, so no part can follow");
+                }
+            }
+
+            @Override
+            public void halfClose(Optional<Content> last) {
+                last.ifPresent(this::send);
+                call.finish();
             }
 
             @Override

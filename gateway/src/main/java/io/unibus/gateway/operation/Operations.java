@@ -114,6 +114,7 @@ public final class Operations {
                 .with("endpoint", request.client().endpoint().nkey())
                 .with("queues", true)
                 .with("waits", true)
+                .with("ports", true)
                 .with("limits", GatewayLimits.toJson());
     }
 

@@ -142,18 +142,19 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         });
     }
 
-    private void sendOrFinish(Json id, OpenRequest.Origin origin, boolean isLast, JsonMap params, int bytes) {
+    private void sendOrFinish(Json id, OpenRequest.Origin origin, boolean isFinish, JsonMap params, int bytes) {
         OpenRequest stream = open.get(streamOf(params));
         if (stream == null || !stream.takesParts()) {
             throw new GatewayException(
                     "unknown-stream", "this stream has ended, or takes no parts: there is nothing to send to");
         }
-        Optional<Content> content = isLast ? Content.read(params) : Optional.of(Content.required(params));
+        boolean isLast = isFinish && !params.bool("half_close").orElse(false);
+        Optional<Content> content = isFinish ? Content.read(params) : Optional.of(Content.required(params));
         Optional<HandlerError> error =
-                params.object("error").filter(given -> isLast).map(HandlerError::read);
-        if (error.isPresent() && (content.isPresent() || !stream.isIncoming())) {
+                params.object("error").filter(given -> isFinish).map(HandlerError::read);
+        if (error.isPresent() && (content.isPresent() || !isLast || !stream.isIncoming())) {
             throw GatewayException.invalidParams(
-                    "only an incoming stream can finish with an error, and then without content");
+                    "only an incoming stream can finish with an error, and then without content and half_close");
         }
         // A stream finishes once, so this needs no limit; and a refusal would leave the other side waiting.
         Runnable release = isLast ? () -> {} : gateway.limits().admit(bytes, false);
@@ -167,6 +168,8 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
         run(request, cannotBlock ? Runnable::run : gateway.queues().forKey(key), () -> {
             if (isLast) {
                 stream.awaitSink().finish(content, error);
+            } else if (isFinish) {
+                stream.awaitSink().halfClose(content);
             } else if (!request.isEnded()) {
                 stream.awaitSink().send(content.orElseThrow());
             }

@@ -1,6 +1,7 @@
 package io.unibus.gateway.session;
 
 import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.GatewayException;
 import java.util.Optional;
 
 /** The other side of a stream, to which the program sends. */
@@ -10,4 +11,9 @@ public interface PartSink {
 
     /** Ends the program's side. Does not block for an incoming stream. */
     void finish(Optional<Content> last, Optional<HandlerError> error);
+
+    /** Ends the reply to an incoming call, while the program goes on reading. */
+    default void halfClose(Optional<Content> last) {
+        throw GatewayException.invalidParams("only an incoming call can finish with half_close");
+    }
 }

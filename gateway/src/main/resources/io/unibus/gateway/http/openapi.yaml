@@ -256,9 +256,11 @@ paths:
         - $ref: "#/components/parameters/timeout_ms"
         - $ref: "#/components/parameters/header"
         - $ref: "#/components/parameters/workers"
+        - $ref: "#/components/parameters/instance"
         - $ref: "#/components/parameters/idempotent"
         - $ref: "#/components/parameters/wait"
         - $ref: "#/components/parameters/two_way"
+        - $ref: "#/components/parameters/half_close"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "200":
@@ -282,6 +284,7 @@ paths:
         - $ref: "#/components/parameters/timeout_ms"
         - $ref: "#/components/parameters/header"
         - $ref: "#/components/parameters/workers"
+        - $ref: "#/components/parameters/instance"
         - $ref: "#/components/parameters/idempotent"
         - $ref: "#/components/parameters/wait"
       requestBody: {$ref: "#/components/requestBodies/Content"}
@@ -604,6 +607,7 @@ paths:
         - $ref: "#/components/parameters/error"
         - $ref: "#/components/parameters/permanent"
         - $ref: "#/components/parameters/retry_after_ms"
+        - $ref: "#/components/parameters/half_close"
       requestBody: {$ref: "#/components/requestBodies/Content"}
       responses:
         "200":
@@ -673,6 +677,8 @@ components:
     workers: {name: workers, in: query, schema: {type: array, items: {type: string}}, description: "Only these endpoints may answer."}
     wait: {name: wait, in: query, schema: {type: boolean}, description: "Waits until the time-out for a worker with a free slot."}
     idempotent: {name: idempotent, in: query, schema: {type: boolean}, description: "Another worker may repeat it."}
+    instance: {name: instance, in: query, schema: {type: string}, description: "Only the instance with this id may get the call."}
+    half_close: {name: half_close, in: query, schema: {type: boolean}, description: "A two-way call gets the event `end` when the reply ends. At `finish`, an incoming call ends only its reply."}
     two_way: {name: two_way, in: query, schema: {type: boolean}, description: "Further parts follow by `send`, until `finish`. The answer is a stream of events."}
     description: {name: description, in: query, schema: {type: string}}
     concurrency: {name: concurrency, in: query, schema: {type: integer, format: int64}, description: "16 by default."}
@@ -711,6 +717,7 @@ components:
         limits: {$ref: "#/components/schemas/Limits"}
         queues: {type: boolean}
         waits: {type: boolean}
+        ports: {type: boolean}
     Limits:
       type: object
       required: [line_bytes, requests, request_bytes, streams, window_items, window_bytes]

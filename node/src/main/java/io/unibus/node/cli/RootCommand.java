@@ -20,6 +20,7 @@ import io.unibus.cli.peer.ProfileCommand;
 import io.unibus.cli.peer.RequestCommand;
 import io.unibus.cli.peer.RoomCommand;
 import io.unibus.cli.peer.SendCommand;
+import io.unibus.cli.port.PortCommand;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
@@ -102,6 +103,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             JobCommand.class,
             GatewayCommand.class,
             McpCommand.class,
+            PortCommand.class,
             SnapshotCommand.class,
             MigrateCommand.class,
             RequestCommand.class,

@@ -6,14 +6,23 @@ import java.util.Map;
 
 /** A message in a direct frame. In each direction of a call, parts are numbered from 1, and the end has the next number. */
 public sealed interface CallMessage {
+    /** The type of the empty part after which a worker sends only its end. */
+    MessageType HALF_CLOSE = new MessageType("unibus/half-close");
+
     CallId call();
 
     /**
      * Opens a call.
      *
      * @param millisLeft until the deadline; 0 for none
+     * @param takesHalfClose whether the worker may end its direction early, by an empty part of the type {@link #HALF_CLOSE}
      */
-    record Open(CallId call, String service, long millisLeft, Map<String, String> headers) implements CallMessage {}
+    record Open(CallId call, String service, long millisLeft, Map<String, String> headers, boolean takesHalfClose)
+            implements CallMessage {
+        public Open(CallId call, String service, long millisLeft, Map<String, String> headers) {
+            this(call, service, millisLeft, headers, false);
+        }
+    }
 
     /**
      * Carries bytes of a body.

@@ -74,6 +74,9 @@ public final class CallMessageCodec {
                 putText(target, name);
                 putText(target, value);
             });
+            if (open.takesHalfClose()) {
+                MessageFields.putByte(target, 1);
+            }
         } else if (message instanceof CallMessage.Part part) {
             begin(target, PART, message);
             putNumber(target, part.number());
@@ -166,7 +169,16 @@ public final class CallMessageCodec {
             headers.put(getText(fields, "header"), getText(fields, "header"));
         }
         return new CallMessage.Open(
-                call, service, millisLeft, Collections.unmodifiableMap(MessageLimits.requireHeaders(headers)));
+                call,
+                service,
+                millisLeft,
+                Collections.unmodifiableMap(MessageLimits.requireHeaders(headers)),
+                beginsWithSetFlag(fields));
+    }
+
+    /** Reads an optional flag. Any other trailing field is ignored. */
+    private static boolean beginsWithSetFlag(ByteBuffer rest) {
+        return rest.remaining() > Short.BYTES && rest.getShort() == 1 && rest.get() == 1;
     }
 
     private static CallMessage readPart(CallId call, ByteBuffer fields, ByteBuffer body) {

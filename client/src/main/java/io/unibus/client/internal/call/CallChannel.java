@@ -92,6 +92,13 @@ final class CallChannel {
         }
 
         @Override
+        public long bytesAhead() {
+            return places.values().stream()
+                    .mapToLong(place -> place.side.out.bytesAhead())
+                    .sum();
+        }
+
+        @Override
         public void leave(Optional<CallMessage> last) {
             hasLeft = true;
             places.remove(id);

@@ -45,6 +45,7 @@ abstract class CallHandle implements CallStream {
 
     private @Nullable InputStream input;
     private @Nullable CallPart whole;
+    private boolean hasReadHalfClose;
 
     /** @param flush sends what is due; called without the lock */
     CallHandle(CallSide side, Runnable flush) {
@@ -96,7 +97,7 @@ abstract class CallHandle implements CallStream {
             throw side.failure()
                     .orElseGet(() -> new CallException(CallException.ENDED, "the handler has returned already"));
         }
-        if (side.out.hasEnded()) {
+        if (!side.maySend()) {
             throw new IllegalStateException("this side of the call has ended");
         }
         if (!side.hasSpace(piece.remaining())) {
@@ -187,8 +188,13 @@ abstract class CallHandle implements CallStream {
     private Optional<CallMessage.Part> take() {
         AtomicReference<CallMessage.@Nullable Part> taken = new AtomicReference<>();
         await(() -> {
+            if (hasReadHalfClose) {
+                return true;
+            }
             if (side.in.hasWaiting()) {
-                taken.set(side.take());
+                CallMessage.Part part = side.take();
+                hasReadHalfClose = side.isHalfClose(part);
+                taken.set(hasReadHalfClose ? null : part);
                 return true;
             }
             if (side.failure().isPresent()) {

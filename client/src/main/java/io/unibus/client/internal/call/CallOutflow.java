@@ -57,6 +57,11 @@ final class CallOutflow {
         return dropped + items.size();
     }
 
+    /** Returns the bytes that the other program has not taken. */
+    long bytesAhead() {
+        return bytes - takenBytes;
+    }
+
     boolean hasSpace(int length) {
         return count() - takenParts < WINDOW_PARTS && bytes + length - takenBytes <= WINDOW_BYTES;
     }

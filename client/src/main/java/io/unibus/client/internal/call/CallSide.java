@@ -24,6 +24,12 @@ abstract class CallSide {
     private static final long FIRST_PROBE_DELAY = Duration.ofMillis(500).toNanos();
     private static final long LONGEST_PAUSE = Duration.ofSeconds(5).toNanos();
 
+    /** Calls with half-close stand for connections. Hundreds may stall at once, and a full window for each would fill the heap. */
+    private static final int SHARED_WINDOW_BYTES = 32 << 20;
+
+    /** What such a call may always be ahead, so that stalled calls stop no other. */
+    private static final int OWN_WINDOW_BYTES = 32 << 10;
+
     /** The place of a side in a channel. */
     interface Route {
         /** Returns the name of the call in the messages of this side. */
@@ -31,6 +37,9 @@ abstract class CallSide {
 
         /** Has {@link #drainTo} called for the next frame. */
         void wake();
+
+        /** Returns the bytes that all sides in the channel have sent, and the other program has not taken. */
+        long bytesAhead();
 
         /** Takes the side out of the channel, which sends its last message if it has one. */
         void leave(Optional<CallMessage> last);
@@ -68,6 +77,19 @@ abstract class CallSide {
 
     /** Handles the silence of the other side. */
     abstract void lost();
+
+    /** Returns whether the caller has asked for the worker's half-close. */
+    abstract boolean takesHalfClose();
+
+    /** Returns whether a part only says that no other follows. */
+    boolean isHalfClose(CallMessage.Part part) {
+        return false;
+    }
+
+    /** Returns whether the program has not ended its direction. */
+    boolean maySend() {
+        return !out.hasEnded();
+    }
 
     /** Handles that a part is waiting. */
     void partArrived() {
@@ -274,11 +296,19 @@ abstract class CallSide {
     /** Returns whether a part fits into the window. If not, {@link #change} tells when to ask again. */
     final boolean hasSpace(int length) {
         assert clock.lock().isHeld();
-        awaitsSpace = !out.hasSpace(length) || !mayHold(length);
+        awaitsSpace = !out.hasSpace(length) || !mayHold(length) || exceedsSharedWindow();
         if (awaitsSpace && route != null) {
             wake(); // a reply may be held back
         }
         return !awaitsSpace;
+    }
+
+    /** Returns whether the side must wait for its own parts to be taken, since its channel is far ahead. */
+    private boolean exceedsSharedWindow() {
+        return takesHalfClose()
+                && out.bytesAhead() >= OWN_WINDOW_BYTES
+                && route != null
+                && route.bytesAhead() > SHARED_WINDOW_BYTES;
     }
 
     /** Returns whether the side takes a further part that fits into the window. */

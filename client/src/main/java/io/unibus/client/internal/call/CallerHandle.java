@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** A call for the threads of its caller. */
 final class CallerHandle extends CallHandle implements OutgoingCall {
@@ -57,6 +58,24 @@ final class CallerHandle extends CallHandle implements OutgoingCall {
             }
         }
         action.run();
+    }
+
+    @Override
+    public void awaitEnd() {
+        await(() -> {
+            while (side.in.hasWaiting()) {
+                var unused = side.take();
+            }
+            return side.isOver();
+        });
+        if (side.failure().isPresent()) {
+            throw side.failure().get();
+        }
+    }
+
+    @Override
+    public void whenFailed(Consumer<CallException> action) {
+        var unused = side.failed.thenAcceptAsync(action, clock.runtime().executor(ClientRuntime.Work.CALLS));
     }
 
     /** Sends the bytes of a stream as they come, and closes it. Cancels the call if it cannot be read. */

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The caller's end of a call. It goes from one worker to the next as long as no handler can have run, or it is idempotent. */
@@ -32,6 +33,9 @@ final class CallerSide extends CallSide {
         OPENING_SENT,
         ANSWERED
     }
+
+    /** Completes, with the lock, if the call fails. */
+    final CompletableFuture<CallException> failed = new CompletableFuture<>();
 
     private final CallRequest request;
     private final Consumer<CallerSide> seekWorker;
@@ -98,10 +102,21 @@ final class CallerSide extends CallSide {
         return request.waitsForWorker().orElse(false);
     }
 
+    @Override
+    boolean takesHalfClose() {
+        return request.takesHalfClose() && reply.isEmpty();
+    }
+
+    @Override
+    boolean isHalfClose(CallMessage.Part part) {
+        return takesHalfClose() && !part.bytes().hasRemaining() && part.type().equals(CallMessage.HALF_CLOSE);
+    }
+
     /** Returns whether an instance may get this call. */
     boolean accepts(KnownInstance instance) {
         return instance.takesCallsTo(request.service())
                 && !tried.contains(instance.address().id())
+                && request.instance().map(instance.info().id()::equals).orElse(true)
                 && (request.workers().isEmpty()
                         || request.workers().contains(instance.address().endpoint()));
     }
@@ -140,7 +155,7 @@ final class CallerSide extends CallSide {
     void drainTo(FrameDraft frame, CallId call, long now) {
         if (state == State.OPENING_DUE) {
             long millisLeft = deadline == PresenceClock.NEVER ? 0 : Math.max(1, (deadline - now) / 1_000_000);
-            frame.add(new CallMessage.Open(call, request.service(), millisLeft, request.headers()));
+            frame.add(new CallMessage.Open(call, request.service(), millisLeft, request.headers(), takesHalfClose()));
             frame.wantsBounce = true;
             firstFrame = frame.number;
             openings++;
@@ -268,7 +283,9 @@ final class CallerSide extends CallSide {
 
     /** Returns the error of a call that no worker has now. It denies that a handler ran only if none can have. */
     CallException withoutWorker(boolean couldAsk) {
-        String who = request.workers().isEmpty() ? "nobody" : "none of the named members";
+        String who = request.instance()
+                .map(id -> "no instance with the id " + id)
+                .orElse(request.workers().isEmpty() ? "nobody" : "none of the named members");
         return setback.orElseGet(() -> new CallException(
                 CallException.NO_WORKER,
                 couldAsk
@@ -284,6 +301,7 @@ final class CallerSide extends CallSide {
     @Override
     void ended() {
         onEnd.accept(this);
+        failure().ifPresent(failed::complete);
     }
 
     /**

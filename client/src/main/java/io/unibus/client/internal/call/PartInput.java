@@ -3,6 +3,7 @@ package io.unibus.client.internal.call;
 import io.unibus.client.CallException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
@@ -10,8 +11,10 @@ import java.util.function.Supplier;
 
 /** The bytes of the parts of a call as a stream. Not thread-safe. */
 final class PartInput extends InputStream {
+    private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
+
     private final Supplier<Optional<ByteBuffer>> parts;
-    private ByteBuffer current = ByteBuffer.allocate(0);
+    private ByteBuffer current = NOTHING;
 
     /** @param parts waits for the next part; empty after the last one */
     PartInput(Supplier<Optional<ByteBuffer>> parts) {
@@ -53,5 +56,18 @@ final class PartInput extends InputStream {
     @Override
     public int available() {
         return current.remaining();
+    }
+
+    /** Writes each part as it arrives, without a copy. */
+    @Override
+    public long transferTo(OutputStream target) throws IOException {
+        long total = 0;
+        while (fill()) {
+            int length = current.remaining();
+            target.write(current.array(), current.arrayOffset() + current.position(), length);
+            current = NOTHING; // or an idle call would keep its last frame in memory
+            total += length;
+        }
+        return total;
     }
 }

@@ -47,9 +47,12 @@ final class WorkerChooser {
 
     private long askAt;
 
-    private record LineKey(String service, Set<Endpoint> workers) {
+    private record LineKey(String service, Set<Endpoint> workers, Optional<String> instance) {
         static LineKey of(CallerSide call) {
-            return new LineKey(call.request().service(), call.request().workers());
+            return new LineKey(
+                    call.request().service(),
+                    call.request().workers(),
+                    call.request().instance());
         }
     }
 

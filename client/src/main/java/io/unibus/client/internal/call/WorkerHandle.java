@@ -58,4 +58,13 @@ final class WorkerHandle extends CallHandle implements IncomingCall {
     public void reply(MessageType type, byte[] bytes) {
         send(type, bytes, false);
     }
+
+    @Override
+    public void finish() {
+        flushOutput();
+        synchronized (lock) {
+            side.halfClose();
+        }
+        flush.run();
+    }
 }

@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.internal.presence.PresenceClock;
 import io.unibus.protocol.message.CallMessage;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ final class WorkerSide extends CallSide {
     private @Nullable Thread handler;
     private Runnable onEnd = () -> {};
     private boolean isHeld;
+    private boolean isHalfClosed;
 
     WorkerSide(PresenceClock clock, CallMessage.Open opening, InstanceInfo caller) {
         super(clock, Duration.ofMillis(opening.millisLeft()));
@@ -24,6 +26,25 @@ final class WorkerSide extends CallSide {
 
     CallMessage.Open opening() {
         return opening;
+    }
+
+    @Override
+    boolean takesHalfClose() {
+        return opening.takesHalfClose();
+    }
+
+    /** Ends the reply while the handler runs on, and tells a caller that has asked for that. */
+    void halfClose() {
+        if (maySend() && takesHalfClose()) {
+            out.add(CallMessage.HALF_CLOSE, false, ByteBuffer.allocate(0));
+        }
+        isHalfClosed = true;
+        wake();
+    }
+
+    @Override
+    boolean maySend() {
+        return !isHalfClosed && super.maySend();
     }
 
     InstanceInfo caller() {

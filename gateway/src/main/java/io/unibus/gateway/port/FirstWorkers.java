@@ -1,4 +1,4 @@
-package io.unibus.mcp;
+package io.unibus.gateway.port;
 
 import io.unibus.client.StateDirectoryException;
 import io.unibus.protocol.Endpoint;
@@ -14,14 +14,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The members that first offered a name in a room, in either form: a file of the state directory with an endpoint on each line. */
-record FirstWorkers(Path file) {
-    static FirstWorkers of(Path stateDirectory, RoomId room, String name) {
-        return new FirstWorkers(stateDirectory.resolve("mcp").resolve(room + "." + name + ".txt"));
+/** The members that first offered a name in a room, in any form: a file of the state directory with an endpoint on each line. */
+public record FirstWorkers(Path file) {
+    public static FirstWorkers of(Path directory, RoomId room, String name) {
+        return new FirstWorkers(directory.resolve(room + "." + name + ".txt"));
     }
 
     /** Returns the members; none before the first use. */
-    List<Endpoint> read() {
+    public List<Endpoint> read() {
         try {
             return Files.readAllLines(file).stream()
                     .filter(line -> !line.isBlank())
@@ -38,7 +38,7 @@ record FirstWorkers(Path file) {
     }
 
     /** Stores the members. A crash leaves all of them or none. */
-    void write(List<Endpoint> workers) {
+    public void write(List<Endpoint> workers) {
         String lines = workers.stream().map(worker -> worker.nkey() + "\n").collect(Collectors.joining());
         try {
             Path draft = Files.createTempFile(Files.createDirectories(file.getParent()), null, ".new");

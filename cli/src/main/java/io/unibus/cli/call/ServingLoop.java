@@ -1,4 +1,4 @@
-package io.unibus.cli.mcp;
+package io.unibus.cli.call;
 
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.ProcessSignals;
@@ -8,11 +8,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** The wait of a command that serves until a signal comes or its room is lost. */
-final class ServingLoop {
+public final class ServingLoop {
     private ServingLoop() {}
 
     /** Runs the start, and waits. Returns after a signal, and throws the reason why the room is lost. */
-    static void run(UnibusClient bus, StderrNotices notices, Runnable start) {
+    public static void run(UnibusClient bus, StderrNotices notices, Runnable start) {
         AtomicReference<@Nullable RuntimeException> loss = new AtomicReference<>();
         notices.onEnd((lost, reason) -> {
             loss.set(reason);

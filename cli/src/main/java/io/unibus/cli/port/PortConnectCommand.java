@@ -1,0 +1,126 @@
+package io.unibus.cli.port;
+
+import io.unibus.cli.call.BusRoomCommand;
+import io.unibus.cli.call.ServingLoop;
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.peer.StderrNotices;
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.gateway.loopback.LoopbackAddress;
+import io.unibus.gateway.port.RemotePort;
+import io.unibus.gateway.port.TcpListener;
+import io.unibus.protocol.Endpoint;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus port connect}: stands in, on loopback, for a server that a member of a room exposes. */
+@Command(
+        name = "connect",
+        description = {
+            "Listen on this machine for a server that a member of an encrypted room exposes, until Ctrl-C.",
+            "",
+            "It remembers which members first offered NAME, and takes others only with --from. All connections go to one instance while that lives.",
+            "",
+            "A TCP port checks no token, Host or Origin: every user of this machine can use it, and a web page can send to it."
+        },
+        footer = {"", "Examples:", "  unibus port connect team db --listen 127.0.0.1:15432 --from Bob"})
+final class PortConnectCommand extends BusRoomCommand {
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    @Parameters(index = "1", paramLabel = "NAME", description = "The name that the server is exposed under.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String name;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "HOST:PORT",
+            description = "Listen on this loopback address. Default: a free port of 127.0.0.1.")
+    private String listen = "127.0.0.1:0";
+
+    @Option(
+            names = "--from",
+            paramLabel = "MEMBER",
+            description =
+                    "Take the server only from this member, by endpoint or signed name; repeatable. Default: those that offered it first.")
+    private List<String> workers = List.of();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = ArgumentConverters.ToHistoryAge.class,
+            description = "At the start, wait this long for NAME to be offered. Default: 1m.")
+    private Duration patience = Duration.ofMinutes(1);
+
+    @Override
+    protected void run(Identity identity, ControlPlaneClient client) {
+        LoopbackAddress address = address();
+        StderrNotices notices = notices();
+        inRoom(identity, notices, (bus, room) -> {
+            RemotePort port = awaitPort(room, notices);
+            try {
+                overTcp(bus, port, address, notices);
+            } catch (IOException e) {
+                throw new FatalException(
+                        ExitCode.UNAVAILABLE,
+                        "cannot listen on " + address + " (" + e.getMessage()
+                                + "): stop what uses that address, or choose another with --listen; port 0 takes a free one",
+                        e);
+            }
+        });
+    }
+
+    private LoopbackAddress address() {
+        try {
+            return LoopbackAddress.parse(listen);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), "--listen: " + e.getMessage(), e);
+        }
+    }
+
+    /** Waits for the offer, which says what protocol the listener speaks. */
+    private RemotePort awaitPort(BusRoom room, StderrNotices notices) {
+        List<Endpoint> from = List.of(members(room, workers));
+        long start = System.nanoTime();
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                return RemotePort.find(room, name, from, peer().state().get(), notices::tell);
+            } catch (CallException e) {
+                if (Duration.ofNanos(System.nanoTime() - start).compareTo(patience) >= 0) {
+                    throw new FatalException(ExitCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
+                }
+                if (isFirst) {
+                    notices.tell("waiting up to " + patience.toSeconds() + " s, since " + e.getMessage());
+                }
+                LockSupport.parkNanos(POLL.toNanos());
+            }
+        }
+    }
+
+    private void overTcp(UnibusClient bus, RemotePort port, LoopbackAddress address, StderrNotices notices)
+            throws IOException {
+        try (TcpListener listener = TcpListener.start(address, port, notices::tell)) {
+            notices.tell(
+                    name
+                            + " is a TCP port, which checks no token, Host or Origin: every user of this machine can use it, and a web page can send to it");
+            serve(bus, listener.address(), notices);
+        }
+    }
+
+    private void serve(UnibusClient bus, LoopbackAddress address, StderrNotices notices) {
+        ServingLoop.run(bus, notices, () -> {
+            err().println("listening on " + address);
+            err().flush();
+        });
+    }
+}

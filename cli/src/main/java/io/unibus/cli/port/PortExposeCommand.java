@@ -1,0 +1,106 @@
+package io.unibus.cli.port;
+
+import io.unibus.cli.call.BusRoomCommand;
+import io.unibus.cli.call.ServingLoop;
+import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.peer.StderrNotices;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.call.CallHandler;
+import io.unibus.client.call.ServiceHandle;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.gateway.port.PortService;
+import io.unibus.gateway.port.ProcessTag;
+import io.unibus.gateway.port.TcpExposure;
+import io.unibus.gateway.port.TcpTarget;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+
+/** {@code unibus port expose}: offers a server to a room. */
+@Command(
+        name = "expose",
+        description = {
+            "Offer a server to the members of an encrypted room, until Ctrl-C.",
+            "",
+            "Members reach TARGET and nothing else. The server sees them as clients on this machine, so it should not trust a client for its address."
+        },
+        footer = {"", "Examples:", "  unibus port expose team db 127.0.0.1:5432 --allow Alice"})
+final class PortExposeCommand extends BusRoomCommand {
+    @Parameters(index = "1", paramLabel = "NAME", description = "The name that members connect to.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String name;
+
+    @Parameters(index = "2", paramLabel = "TARGET", description = "The server, as HOST:PORT.")
+    @SuppressWarnings("NullAway.Init") // set by picocli
+    private String target;
+
+    @Option(
+            names = "--allow",
+            paramLabel = "MEMBER",
+            description = "Serve only this member, by endpoint or signed name; repeatable. Default: all.")
+    private List<String> allowed = List.of();
+
+    @Option(
+            names = "--concurrency",
+            paramLabel = "N",
+            converter = ArgumentConverters.ToCount.class,
+            description = "Carry this many connections at once, and refuse further ones. Default and maximum: "
+                    + PortService.MOST_CONNECTIONS + ".")
+    private long concurrency = PortService.MOST_CONNECTIONS;
+
+    @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
+    private String description = "";
+
+    @Override
+    protected void run(Identity identity, ControlPlaneClient client) {
+        StderrNotices notices = notices();
+        try (TcpExposure server = new TcpExposure(tcpTarget(), notices::tell)) {
+            expose(identity, notices, offer(PortService.Form.TCP), server, server::close);
+        }
+    }
+
+    private TcpTarget tcpTarget() {
+        try {
+            return TcpTarget.parse(target);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
+    }
+
+    private ServiceOffer offer(PortService.Form form) {
+        if (concurrency > PortService.MOST_CONNECTIONS) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--concurrency is at most " + PortService.MOST_CONNECTIONS
+                            + ": for more connections, expose the server under a second name");
+        }
+        return ServiceOffer.named(new PortService(name, form).service())
+                .description(description)
+                .concurrency((int) concurrency);
+    }
+
+    /**
+     * Serves until a signal comes or the room is lost.
+     *
+     * @param endConnections runs while the client can still tell the callers
+     */
+    private void expose(
+            Identity identity, StderrNotices notices, ServiceOffer offer, CallHandler server, Runnable endConnections) {
+        inRoom(identity, notices, (bus, room) -> {
+            ServiceOffer limited = allowed.isEmpty() ? offer : offer.allow(members(room, allowed));
+            ProcessTag.announce(room);
+            ServiceHandle offered = room.serve(limited, server);
+            try (offered) {
+                ServingLoop.run(bus, notices, () -> {
+                    err().println("serving " + name + " in " + room.subject().value());
+                    err().flush();
+                });
+            } finally {
+                endConnections.run();
+            }
+        });
+    }
+}

@@ -1,0 +1,196 @@
+package io.unibus.gateway.port;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
+import io.unibus.client.UnreachableException;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.protocol.Endpoint;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A port in a room, as a listener finds it. Any member may offer any name, so calls go only to the members that the user has named, or
+ * else to those that offered the name when this identity first used it. Thread-safe.
+ */
+public final class RemotePort {
+    /** An instance that changes its node is back within this time, since the pauses between its attempts last up to 3 s. */
+    private static final Duration RECONNECT_TIME = Duration.ofSeconds(5);
+
+    /** Less than a call waits for a node, so that the listener's own outage does not count against its instance. */
+    private static final Duration SEARCH_LIMIT = Duration.ofSeconds(25);
+
+    private final BusRoom room;
+    private final PortService service;
+    private final List<Endpoint> members;
+    private final Consumer<String> log;
+
+    @GuardedBy("this")
+    private InstanceInfo pinned;
+
+    private RemotePort(
+            BusRoom room, PortService service, List<Endpoint> members, InstanceInfo first, Consumer<String> log) {
+        this.room = room;
+        this.service = service;
+        this.members = List.copyOf(members);
+        this.pinned = first;
+        this.log = log;
+    }
+
+    /**
+     * Finds a port in any form. The first search in a room takes a second.
+     *
+     * @param from the members that may get calls; empty for those that are remembered in the state directory
+     * @throws CallException {@code no-worker} when none of them offers it
+     */
+    public static RemotePort find(
+            BusRoom room, String name, List<Endpoint> from, Path stateDirectory, Consumer<String> log) {
+        List<PortService> forms = Stream.of(PortService.Form.values())
+                .map(form -> new PortService(name, form))
+                .toList();
+        List<InstanceInfo> offering = room.present().stream()
+                .filter(instance -> forms.stream().anyMatch(form -> form.isOfferedBy(instance)))
+                .toList();
+        FirstWorkers memory = FirstWorkers.of(stateDirectory.resolve("ports"), room.id(), name);
+        List<Endpoint> members = from.isEmpty() ? memory.read() : from;
+        if (members.isEmpty() && !offering.isEmpty()) {
+            members = offering.stream().map(InstanceInfo::endpoint).distinct().toList();
+            memory.write(members);
+        }
+        for (InstanceInfo instance : offering) {
+            for (PortService form : forms) {
+                if (members.contains(instance.endpoint()) && form.isOfferedBy(instance)) {
+                    return new RemotePort(room, form, members, instance, log);
+                }
+            }
+        }
+        throw notOffered(name, members, offering);
+    }
+
+    public BusRoom room() {
+        return room;
+    }
+
+    public PortService service() {
+        return service;
+    }
+
+    /** Returns a request that any instance of the trusted members can get. */
+    public CallRequest toAnyInstance() {
+        return CallRequest.to(service.service()).from(members.toArray(Endpoint[]::new));
+    }
+
+    /**
+     * Runs an attempt with a request to this listener's instance. If that instance is gone or does not serve this member, the listener
+     * moves to another, and the attempt is repeated. An attempt whose handler may have run is never repeated.
+     *
+     * @param attempt makes the call and waits for its first part, so that it throws a refusal
+     * @throws CallException the last failure, already explained
+     */
+    public <T> T atPinnedInstance(Function<CallRequest, T> attempt) {
+        long start = System.nanoTime();
+        Set<String> failed = new HashSet<>();
+        while (true) {
+            InstanceInfo instance = current(offering());
+            try {
+                return attempt.apply(toAnyInstance().instance(instance.id()).waitForWorker(false));
+            } catch (CallException e) {
+                long waited = System.nanoTime() - start;
+                if (e.ran() != CallException.Ran.NO
+                        || e.code().equals(CallException.BUSY)
+                        || waited > SEARCH_LIMIT.toNanos()) {
+                    throw explain(e);
+                }
+                List<InstanceInfo> offering = offering();
+                boolean mayReturn = !e.code().equals(CallException.NOT_ALLOWED)
+                        && waited < RECONNECT_TIME.toNanos()
+                        && sameProcess(instance, offering).isPresent();
+                if (!mayReturn) {
+                    failed.add(instance.id());
+                    if (!moveOn(failed, offering)) {
+                        throw explain(e);
+                    }
+                }
+            }
+        }
+    }
+
+    private synchronized InstanceInfo current(List<InstanceInfo> offering) {
+        pinned = sameProcess(pinned, offering).orElse(pinned);
+        return pinned;
+    }
+
+    /** Returns the latest instance of the process that an instance belongs to. */
+    static Optional<InstanceInfo> sameProcess(InstanceInfo instance, List<InstanceInfo> present) {
+        String tag = ProcessTag.of(instance);
+        return present.stream()
+                .filter(other -> ProcessTag.of(other).equals(tag))
+                .reduce((older, newer) -> newer);
+    }
+
+    /** Pins an instance that has not failed, unless another thread has done so. Returns false if there is none. */
+    private boolean moveOn(Set<String> failed, List<InstanceInfo> offering) {
+        Optional<InstanceInfo> next = offering.stream()
+                .filter(other -> members.contains(other.endpoint()) && !failed.contains(other.id()))
+                .reduce((older, newer) -> newer);
+        synchronized (this) {
+            if (!failed.contains(pinned.id())) {
+                return true;
+            }
+            pinned = next.orElse(pinned);
+        }
+        next.ifPresent(instance -> log.accept("new connections go to another instance of " + service.name()
+                + ", run by " + PortService.memberOf(instance)));
+        return next.isPresent();
+    }
+
+    private List<InstanceInfo> offering() {
+        try {
+            return room.present().stream().filter(service::isOfferedBy).toList();
+        } catch (UnreachableException e) {
+            return List.of();
+        }
+    }
+
+    /** Returns the failure of a call with what a user can do about it. */
+    public CallException explain(CallException failure) {
+        return switch (failure.code()) {
+            case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE ->
+                notOffered(service.service(), members, offering());
+            case CallException.BUSY ->
+                new CallException(
+                        failure.code(),
+                        service.name()
+                                + " has as many connections as it takes: close some, or see --concurrency of `unibus port expose`");
+            case CallException.NOT_ALLOWED ->
+                new CallException(
+                        failure.code(), failure.getMessage() + ": ask for a place in --allow of `unibus port expose`");
+            default -> failure;
+        };
+    }
+
+    private static CallException notOffered(String name, List<Endpoint> members, List<InstanceInfo> offering) {
+        String strangers = offering.stream()
+                .filter(instance -> !members.contains(instance.endpoint()))
+                .map(PortService::memberOf)
+                .distinct()
+                .collect(Collectors.joining(" and "));
+        return new CallException(
+                CallException.NO_WORKER,
+                strangers.isEmpty()
+                        ? "nobody answers for " + name
+                                + ": start `unibus port expose` on its machine; `unibus who` shows what is offered"
+                        : name + " is offered by " + strangers + ", not by "
+                                + members.stream().map(Endpoint::nkey).collect(Collectors.joining(" or "))
+                                + ". Its operator sees all that you send: only if you trust that member, name it with --from");
+    }
+}

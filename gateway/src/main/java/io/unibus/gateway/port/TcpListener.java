@@ -1,0 +1,123 @@
+package io.unibus.gateway.port;
+
+import io.unibus.client.CallException;
+import io.unibus.client.ClientException;
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.OutgoingCall;
+import io.unibus.gateway.loopback.LoopbackAddress;
+import java.io.IOException;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/** Listens on loopback, and carries each connection to a port of a room. The creator closes it, which resets the open connections. */
+public final class TcpListener implements AutoCloseable {
+    /** The time in which a client can still take the bytes that came before the failure of its call. */
+    private static final long LAST_BYTES_MILLIS = 1_000;
+
+    private static final long ACCEPT_PAUSE_MILLIS = 1_000;
+
+    private final ServerSocketChannel server;
+    private final LoopbackAddress address;
+    private final RemotePort port;
+    private final Consumer<String> log;
+    private final TcpConnections connections = new TcpConnections();
+
+    private TcpListener(ServerSocketChannel server, LoopbackAddress address, RemotePort port, Consumer<String> log) {
+        this.server = server;
+        this.address = address;
+        this.port = port;
+        this.log = log;
+    }
+
+    /** Starts to listen, or throws why the address cannot be used. */
+    public static TcpListener start(LoopbackAddress address, RemotePort port, Consumer<String> log) throws IOException {
+        ServerSocketChannel server = ServerSocketChannel.open();
+        try {
+            server.socket().bind(address.socketAddress(), PortService.MOST_CONNECTIONS);
+        } catch (IOException e) {
+            server.close();
+            throw e;
+        }
+        TcpListener listener =
+                new TcpListener(server, address.withPort(server.socket().getLocalPort()), port, log);
+        listener.connections.threads.execute(listener::acceptAll);
+        return listener;
+    }
+
+    /** Returns the address with the port that it got. */
+    public LoopbackAddress address() {
+        return address;
+    }
+
+    private void acceptAll() {
+        while (server.isOpen() && !Thread.currentThread().isInterrupted()) {
+            try {
+                admit(server.accept());
+            } catch (IOException | RejectedExecutionException e) {
+                if (server.isOpen()) {
+                    log.accept("cannot accept a connection: " + e.getMessage());
+                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ACCEPT_PAUSE_MILLIS));
+                }
+            }
+        }
+    }
+
+    private void admit(SocketChannel socket) throws IOException {
+        String client = socket.socket().getInetAddress().getHostAddress() + ":"
+                + socket.socket().getPort();
+        TcpConnection connection = connections.adopt(socket);
+        if (connections.count() > PortService.MOST_CONNECTIONS) {
+            connection.close();
+            log.accept(client + " was refused: " + PortService.MOST_CONNECTIONS + " connections are open already");
+        } else {
+            connections.threads.execute(() -> carry(connection, client));
+        }
+    }
+
+    private void carry(TcpConnection connection, String client) {
+        try (connection;
+                OutgoingCall call = port.atPinnedInstance(this::open)) {
+            log.accept(client + " connected to " + port.service().name() + " of "
+                    + PortService.memberOf(call.worker().orElseThrow()));
+            relay(connection, call, client);
+        } catch (ClientException e) {
+            log.accept(client + " was refused: " + e.getMessage());
+        }
+    }
+
+    /** Returns a call whose server has accepted. No byte of the client is read before, so another instance can still be tried. */
+    private OutgoingCall open(CallRequest request) {
+        OutgoingCall call = port.room().call(request.halfClose());
+        var unused = call.next(length -> length == 0);
+        return call;
+    }
+
+    private void relay(TcpConnection connection, OutgoingCall call, String client) {
+        call.whenFailed(failure -> {
+            CompletableFuture.delayedExecutor(LAST_BYTES_MILLIS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(connection::close);
+            log.accept(client + " was reset: " + failure.getMessage());
+        });
+        try {
+            connection.relay(call, call::finish);
+            call.awaitEnd();
+        } catch (IOException | CallException e) {
+            call.cancel();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (connections) {
+            server.close();
+        }
+        connections.threads.shutdownNow();
+    }
+}
