@@ -32,6 +32,7 @@ public final class BrowserScript {
     private final Path chromium;
     private final String name;
     private final Map<String, Step> steps = new HashMap<>();
+    private final Map<String, String> environment = new HashMap<>();
 
     private BrowserScript(NpmDirectory npm, Path chromium, String name) {
         this.npm = npm;
@@ -41,16 +42,35 @@ public final class BrowserScript {
 
     /** Copies the script to the module's {@code target/browser}, or skips the test without Chromium, Node.js or the packages. */
     public static BrowserScript install(Path script) throws IOException, InterruptedException {
+        return install(script, SOURCES, Optional.empty());
+    }
+
+    /**
+     * Installs a script with other packages, which must include those of {@code browser.mjs}.
+     *
+     * @param sources the directory of {@code package.json}
+     * @param programs the directory of {@code node} and {@code npm}; empty for those on the PATH
+     */
+    public static BrowserScript install(Path script, Path sources, Optional<Path> programs)
+            throws IOException, InterruptedException {
         Optional<Path> chromium = NodeJsProgram.findOnPath("chromium");
         Assumptions.assumeTrue(chromium.isPresent(), "there is no chromium on this machine");
         NodeJsProgram.requireNodeJs();
         String name = script.getFileName().toString();
         Path directory =
                 Path.of("target", "browser", name.replace(".mjs", "")); // test classes run in several processes
-        NpmDirectory npm = new NpmDirectory(directory, Optional.empty());
-        npm.install(SOURCES);
+        NpmDirectory npm = new NpmDirectory(directory, programs);
+        npm.install(sources);
+        Files.copy(
+                SOURCES.resolve("browser.mjs"), directory.resolve("browser.mjs"), StandardCopyOption.REPLACE_EXISTING);
         Files.copy(script, directory.resolve(name), StandardCopyOption.REPLACE_EXISTING);
         return new BrowserScript(npm, chromium.orElseThrow(), name);
+    }
+
+    /** Adds variables for the programs that the script starts. */
+    public BrowserScript withEnvironment(Map<String, String> variables) {
+        environment.putAll(variables);
+        return this;
     }
 
     /** Says what to do when the script calls {@code step} with this name. */
@@ -68,6 +88,7 @@ public final class BrowserScript {
         List<String> command = new ArrayList<>(List.of("node", name));
         command.addAll(List.of(arguments));
         ProcessBuilder builder = npm.builder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
         builder.environment().put("CHROMIUM", chromium.toString());
         Process process = builder.start();
         var unused = process.onExit()

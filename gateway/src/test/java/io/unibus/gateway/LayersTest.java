@@ -23,8 +23,8 @@ final class LayersTest {
             List.of(".json", ".thread"),
             List.of(".view", ".loopback", ".forward"),
             List.of(".session"),
-            List.of(".operation"),
-            List.of(""),
+            List.of(".operation", ".port.http"),
+            List.of("", ".port.a2a"),
             List.of(".stdio", ".http", ".chat"));
 
     @Test

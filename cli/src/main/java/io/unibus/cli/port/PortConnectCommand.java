@@ -2,6 +2,7 @@ package io.unibus.cli.port;
 
 import io.unibus.cli.call.BusRoomCommand;
 import io.unibus.cli.call.ServingLoop;
+import io.unibus.cli.gateway.TokenFile;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.program.ExitCode;
@@ -11,14 +12,20 @@ import io.unibus.client.CallException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
+import io.unibus.gateway.loopback.BearerToken;
 import io.unibus.gateway.loopback.LoopbackAddress;
+import io.unibus.gateway.port.PortService;
 import io.unibus.gateway.port.RemotePort;
 import io.unibus.gateway.port.TcpListener;
+import io.unibus.gateway.port.http.HttpListener;
 import io.unibus.protocol.Endpoint;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -32,9 +39,16 @@ import picocli.CommandLine.Parameters;
             "",
             "It remembers which members first offered NAME, and takes others only with --from. All connections go to one instance while that lives.",
             "",
+            "An HTTP port refuses a foreign Host or Origin, and --token-file keeps other local users out.",
+            "",
             "A TCP port checks no token, Host or Origin: every user of this machine can use it, and a web page can send to it."
         },
-        footer = {"", "Examples:", "  unibus port connect team db --listen 127.0.0.1:15432 --from Bob"})
+        footer = {
+            "",
+            "Examples:",
+            "  unibus port connect team db --listen 127.0.0.1:15432 --from Bob",
+            "  unibus port connect team llm --listen 127.0.0.1:8000 --token-file llm.token"
+        })
 final class PortConnectCommand extends BusRoomCommand {
     private static final Duration POLL = Duration.ofMillis(250);
 
@@ -62,14 +76,32 @@ final class PortConnectCommand extends BusRoomCommand {
             description = "At the start, wait this long for NAME to be offered. Default: 1m.")
     private Duration patience = Duration.ofMinutes(1);
 
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description =
+                    "HTTP only: require the token in this file, as a bearer token or in the header Unibus-Token. A missing file is created.")
+    private @Nullable Path tokenFile;
+
+    @Option(
+            names = "--balance",
+            description = "HTTP only: spread requests over all instances, and wait for a free slot.")
+    private boolean balances;
+
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
         LoopbackAddress address = address();
+        Optional<BearerToken> token = Optional.ofNullable(tokenFile).map(TokenFile::open);
         StderrNotices notices = notices();
         inRoom(identity, notices, (bus, room) -> {
             RemotePort port = awaitPort(room, notices);
+            checkOptions(port.service().form());
             try {
-                overTcp(bus, port, address, notices);
+                if (port.service().form() == PortService.Form.TCP) {
+                    overTcp(bus, port, address, notices);
+                } else {
+                    overHttp(bus, port, address, token, notices);
+                }
             } catch (IOException e) {
                 throw new FatalException(
                         ExitCode.UNAVAILABLE,
@@ -104,6 +136,33 @@ final class PortConnectCommand extends BusRoomCommand {
                 }
                 LockSupport.parkNanos(POLL.toNanos());
             }
+        }
+    }
+
+    private void checkOptions(PortService.Form form) {
+        if (form == PortService.Form.TCP && (tokenFile != null || balances)) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    name + " is a TCP port, which takes neither --token-file nor --balance:"
+                            + " leave them out, or have the server exposed by its http:// URL");
+        }
+        if (form == PortService.Form.A2A && balances) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    name + " is an A2A agent, whose tasks must stay with their instance: leave out --balance");
+        }
+    }
+
+    private void overHttp(
+            UnibusClient bus,
+            RemotePort port,
+            LoopbackAddress address,
+            Optional<BearerToken> token,
+            StderrNotices notices)
+            throws IOException {
+        HttpListener.Settings settings = new HttpListener.Settings(token, balances, HttpListener.Limits.DEFAULT);
+        try (HttpListener listener = HttpListener.start(address, port, settings, notices::tell)) {
+            serve(bus, listener.address(), notices);
         }
     }
 

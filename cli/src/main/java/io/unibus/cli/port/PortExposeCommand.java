@@ -9,10 +9,16 @@ import io.unibus.client.Identity;
 import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.gateway.forward.HttpTarget;
 import io.unibus.gateway.port.PortService;
 import io.unibus.gateway.port.ProcessTag;
 import io.unibus.gateway.port.TcpExposure;
 import io.unibus.gateway.port.TcpTarget;
+import io.unibus.gateway.port.a2a.AgentCards;
+import io.unibus.gateway.port.a2a.AgentResponder;
+import io.unibus.gateway.port.http.ExposedRequest;
+import io.unibus.gateway.port.http.HttpPortExposure;
+import io.unibus.gateway.port.http.TargetServer;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,15 +31,23 @@ import picocli.CommandLine.Parameters;
         description = {
             "Offer a server to the members of an encrypted room, until Ctrl-C.",
             "",
-            "Members reach TARGET and nothing else. The server sees them as clients on this machine, so it should not trust a client for its address."
+            "Members reach TARGET and nothing else. The server sees them as clients on this machine, so it should not trust a client for its address.",
+            "",
+            "With a URL as TARGET, the server gets the headers Caller-Endpoint and Caller-Name, and callers reach only the path of that URL and those below it."
         },
-        footer = {"", "Examples:", "  unibus port expose team db 127.0.0.1:5432 --allow Alice"})
+        footer = {
+            "",
+            "Examples:",
+            "  unibus port expose team db 127.0.0.1:5432 --allow Alice",
+            "  unibus port expose team llm http://127.0.0.1:11434/v1",
+            "  unibus port expose team planner http://127.0.0.1:41241 --a2a"
+        })
 final class PortExposeCommand extends BusRoomCommand {
     @Parameters(index = "1", paramLabel = "NAME", description = "The name that members connect to.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String name;
 
-    @Parameters(index = "2", paramLabel = "TARGET", description = "The server, as HOST:PORT.")
+    @Parameters(index = "2", paramLabel = "TARGET", description = "The server: HOST:PORT for TCP, or a URL for HTTP.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String target;
 
@@ -47,16 +61,53 @@ final class PortExposeCommand extends BusRoomCommand {
             names = "--concurrency",
             paramLabel = "N",
             converter = ArgumentConverters.ToCount.class,
-            description = "Carry this many connections at once, and refuse further ones. Default and maximum: "
-                    + PortService.MOST_CONNECTIONS + ".")
+            description =
+                    "Carry this many connections or HTTP requests at once, and refuse further ones. Default and maximum: "
+                            + PortService.MOST_CONNECTIONS + ".")
     private long concurrency = PortService.MOST_CONNECTIONS;
 
     @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
     private String description = "";
 
+    @Option(
+            names = "--a2a",
+            description = "The URL is that of an A2A agent: rewrite its cards, and refuse push notifications.")
+    private boolean isAgent;
+
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
         StderrNotices notices = notices();
+        if (isAgent || target.contains("://")) {
+            overHttp(identity, notices);
+        } else {
+            overTcp(identity, notices);
+        }
+    }
+
+    private void overHttp(Identity identity, StderrNotices notices) {
+        TargetServer server = httpServer();
+        ServiceOffer offer = offer(isAgent ? PortService.Form.A2A : PortService.Form.HTTP);
+        HttpPortExposure.Responder responder = ExposedRequest::forward;
+        if (isAgent) {
+            AgentCards cards = new AgentCards(server, notices::tell);
+            responder = new AgentResponder(cards);
+            offer = description.isEmpty() ? offer.description(cards.description()) : offer;
+        }
+        try (HttpPortExposure exposure = new HttpPortExposure(server, responder, notices::tell)) {
+            expose(identity, notices, offer, exposure, exposure::close);
+        }
+    }
+
+    private TargetServer httpServer() {
+        try {
+            return new TargetServer(HttpTarget.parse(target));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    spec.commandLine(), (isAgent ? "TARGET of --a2a: " : "TARGET: ") + e.getMessage(), e);
+        }
+    }
+
+    private void overTcp(Identity identity, StderrNotices notices) {
         try (TcpExposure server = new TcpExposure(tcpTarget(), notices::tell)) {
             expose(identity, notices, offer(PortService.Form.TCP), server, server::close);
         }

@@ -34,13 +34,21 @@ public final class BearerToken implements Authenticator {
         return HexFormat.of().formatHex(random);
     }
 
+    /** Returns the token in a value of {@code Authorization}; empty for another scheme. */
+    public static String of(String header) {
+        boolean isBearer = header.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
+        return isBearer ? header.substring(SCHEME.length()).strip() : "";
+    }
+
+    /** Compares a text with the token, in a time that depends only on the length of that text. */
+    public boolean matches(String given) {
+        return MessageDigest.isEqual(given.getBytes(UTF_8), token);
+    }
+
     @Override
     public void check(Exchange exchange) {
-        String header = exchange.header("Authorization").orElse("");
-        boolean isBearer = header.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
-        String given = isBearer ? header.substring(SCHEME.length()).strip() : "";
-        // The time of this comparison depends only on the length of its first argument.
-        if (!MessageDigest.isEqual(given.getBytes(UTF_8), token)) {
+        String given = of(exchange.header("Authorization").orElse(""));
+        if (!matches(given)) {
             exchange.setHeader("WWW-Authenticate", "Bearer");
             throw new HttpProblem(
                     401,

@@ -36,7 +36,8 @@ public final class HttpProblem extends RuntimeException {
                 .with("detail", String.valueOf(getMessage()));
     }
 
-    byte[] document() {
+    /** Returns the body of the response. */
+    public byte[] document() {
         return (toJson() + "\n").getBytes(StandardCharsets.UTF_8);
     }
 }

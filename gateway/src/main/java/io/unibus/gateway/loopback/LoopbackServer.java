@@ -170,7 +170,7 @@ public final class LoopbackServer implements AutoCloseable {
         open.add(exchange);
         try {
             exchange.watchClient();
-            checkSource(exchange);
+            SourceCheck.require(exchange.header("Host").orElse(""), exchange.header("Origin"));
             authenticator.check(exchange);
             exchange.checkHead();
             handler.handle(exchange);
@@ -187,18 +187,6 @@ public final class LoopbackServer implements AutoCloseable {
             exchange.fail(new HttpProblem(500, "internal", "The request failed unexpectedly: see the log."));
         } finally {
             open.remove(exchange);
-        }
-    }
-
-    /** Keeps web pages out: one whose name was rebound to this machine shows in Host, any other in Origin. */
-    private static void checkSource(Exchange exchange) {
-        String host = exchange.header("Host").orElse("");
-        if (!LoopbackAddress.isLoopback(host)) {
-            throw new HttpProblem(
-                    403, "foreign-host", "The header Host must name this machine: 127.0.0.1, [::1] or localhost.");
-        }
-        if (!exchange.header("Origin").map(("http://" + host)::equalsIgnoreCase).orElse(true)) {
-            throw new HttpProblem(403, "foreign-origin", "Web pages of another origin may not use this server.");
         }
     }
 

@@ -1,12 +1,12 @@
 package io.unibus.gateway.port;
 
-import java.net.StandardSocketOptions;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallStream;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package io.unibus.gateway.port;
 
-import java.net.StandardSocketOptions;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.io.IOException;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,0 +1,83 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.unibus.client.BrowserScript;
+import io.unibus.client.Identity;
+import io.unibus.client.UnibusClient;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.Subject;
+import io.unibus.protocol.chain.MemberName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Unchanged clients use their servers through ports on three nodes, also while their node is killed. The scripts in {@code
+ * src/test/ports} check the results. Needs PostgreSQL, git, Chromium, and Node.js 22 in {@code $MCP_TEST_TOOLS/bin}.
+ */
+@Tag("long")
+@Tag("alone")
+final class PortClientsIT {
+    private static final Path SCRIPTS = Path.of("src/test/ports");
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    @Test
+    void agentsStayInTheRoomAndNoConnectionBreaksWithTheNode() throws Exception {
+        assumeTrue(Command.problemOf(List.of("git", "--version")).isEmpty(), "this test needs git");
+        String postgres = postgresPrograms();
+        BrowserScript script = BrowserScript.install(
+                SCRIPTS.resolve("port-clients.mjs"),
+                SCRIPTS,
+                Optional.ofNullable(SdkTools.pinned("node").getParent()));
+        Cluster cluster = scenario.aCluster()
+                .withNodes(3)
+                .with("--bus-auth", "enforce")
+                .start()
+                .awaitReady();
+        Identity alice = Identity.create(scenario.directory("alice.seed"));
+        Identity bob = Identity.create(scenario.directory("bob.seed"));
+        cluster.addAdmin(alice.endpoint());
+        cluster.addAdmin(bob.endpoint());
+        cluster.awaitReplicas(3);
+        ClusterNode victim = cluster.node(1);
+        try (UnibusClient bus =
+                UnibusClient.builder(victim.url()).identity(alice).stateless().connect()) {
+            bus.createRoom(Optional.of(new Subject("team")), RoomPolicy.DEFAULT, Optional.of(new MemberName("Alice")))
+                    .invite(bob.endpoint(), "Bob");
+        }
+        ProcessBuilder launcher = scenario.unibus().builder(List.of());
+
+        String printed = script.withEnvironment(launcher.environment())
+                .on("kill their node", victim::killHost)
+                .run(
+                        launcher.command().get(0),
+                        victim.url().toString(),
+                        scenario.root().toString(),
+                        postgres);
+
+        System.out.print(printed);
+        assertThat(printed).contains("requests came through the room", "no connection broke");
+    }
+
+    /** Returns the directory of PostgreSQL's programs, which Debian keeps off the PATH, or skips the test. */
+    private String postgresPrograms() throws IOException {
+        ProcessBuilder search =
+                new ProcessBuilder("sh", "-c", "command -v initdb || ls /usr/lib/postgresql/*/bin/initdb");
+        Optional<String> initdb = scenario.unibus()
+                .run(search, Duration.ofMinutes(1))
+                .output()
+                .lines()
+                .findFirst();
+        assumeTrue(initdb.isPresent(), "this test needs a PostgreSQL server");
+        return Path.of(initdb.orElseThrow()).toRealPath().toString().replaceFirst("/initdb$", "");
+    }
+}

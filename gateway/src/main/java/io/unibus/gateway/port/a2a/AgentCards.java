@@ -1,0 +1,177 @@
+package io.unibus.gateway.port.a2a;
+
+import io.unibus.gateway.forward.ForwardResponse;
+import io.unibus.gateway.forward.HttpField;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.json.MalformedJsonException;
+import io.unibus.gateway.loopback.HttpProblem;
+import io.unibus.gateway.port.http.ExposedRequest;
+import io.unibus.gateway.port.http.RequestHead;
+import io.unibus.gateway.port.http.TargetServer;
+import io.unibus.gateway.thread.DaemonThreads;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Fetches the cards of an agent, for callers and for the description of the port. Thread-safe. */
+public final class AgentCards {
+    private static final String WELL_KNOWN = "/.well-known/agent-card.json";
+    private static final int MOST_BYTES = 1 << 20;
+    private static final int DESCRIPTION_LENGTH = 256;
+    private static final Duration DESCRIPTION_LIMIT = Duration.ofSeconds(10);
+
+    /** The headers with which the agent might send less than the whole card in plain JSON. */
+    private static final Pattern PARTIAL = Pattern.compile("(?i)accept-encoding|range|if-.*");
+
+    /** The headers that hold only for the agent's own card. The address of a listener may soon serve another agent. */
+    private static final Pattern OUTDATED = Pattern.compile(
+            "(?i)etag|last-modified|cache-control|expires|accept-ranges|content-(md5|location)|.*digest|signature.*");
+
+    private final TargetServer server;
+    private final Consumer<String> log;
+    private final AtomicBoolean hasDroppedSignatures = new AtomicBoolean();
+
+    public AgentCards(TargetServer server, Consumer<String> log) {
+        this.server = server;
+        this.log = log;
+    }
+
+    /** Returns the agent's description, cut to the length that a service can have. If there is no card, it logs why and returns "". */
+    public String description() {
+        FutureTask<String> fetch = new FutureTask<>(this::fetchDescription);
+        DaemonThreads.start("agent-card", fetch);
+        try {
+            return shorten(fetch.get(DESCRIPTION_LIMIT.toSeconds(), TimeUnit.SECONDS));
+        } catch (ExecutionException | TimeoutException e) {
+            log.accept("cannot read the agent's card at " + server.prefix() + WELL_KNOWN + " ("
+                    + (e.getCause() == null
+                            ? "it did not come in time"
+                            : e.getCause().getMessage())
+                    + "), so `unibus who` shows no description: check the URL, and start the agent first");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            fetch.cancel(true);
+        }
+        return "";
+    }
+
+    private String fetchDescription() throws IOException {
+        try (ForwardResponse response =
+                server.get(server.prefix() + WELL_KNOWN, List.of(new HttpField("A2A-Version", "1.0")))) {
+            if (response.status() != 200) {
+                throw new IOException("the status is " + response.status());
+            }
+            return objectOf(Json.parse(read(response))).requiredText("description");
+        }
+    }
+
+    private static String shorten(String description) {
+        String line = description.strip().replaceAll("\\s+", " ");
+        int end = DESCRIPTION_LENGTH - 1;
+        return line.length() <= end + 1
+                ? line
+                : line.substring(0, Character.isLowSurrogate(line.charAt(end)) ? end - 1 : end) + "…";
+    }
+
+    /** Responds to a request for a card. The well-known path also works without the path of the target. */
+    void respond(ExposedRequest request, RequestHead head, InputStream body, boolean isRpc)
+            throws IOException, InterruptedException {
+        List<HttpField> fields = without(PARTIAL, head.fields());
+        fields.add(new HttpField("Accept-Encoding", "identity"));
+        RequestHead whole = new RequestHead(
+                head.method().equals("HEAD") ? "GET" : head.method(),
+                (head.path().equals(WELL_KNOWN) ? server.prefix() : "") + head.target(),
+                fields,
+                head.length(),
+                false,
+                head.origin());
+        try (ForwardResponse response = request.send(whole, body)) {
+            if (response.status() == 200) {
+                respondRewritten(request, response, isRpc);
+            } else {
+                request.relay(response);
+            }
+        } catch (MalformedJsonException e) {
+            throw new HttpProblem(
+                    502,
+                    "bad-card",
+                    "The agent's card cannot be used: " + e.getMessage()
+                            + ". Give `unibus port expose` the base URL of an agent of A2A 1.0.");
+        }
+    }
+
+    private void respondRewritten(ExposedRequest request, ForwardResponse response, boolean isRpc) throws IOException {
+        byte[] bytes = read(response);
+        Json original = Json.parse(bytes);
+        String listener = request.head().origin();
+        Json rewritten = isRpc ? rewriteResult(original, listener) : rewrite(objectOf(original), listener);
+        byte[] card = rewritten.equals(original) ? bytes : rewritten.toBytes();
+        String tag = "\"" + UUID.nameUUIDFromBytes(card) + "\"";
+        List<HttpField> fields = without(OUTDATED, response.fields());
+        fields.add(new HttpField("ETag", tag));
+        fields.add(new HttpField(
+                "Cache-Control",
+                response.field("cache-control")
+                        .filter(rule -> rule.contains("no-store"))
+                        .orElse("private, no-cache")));
+        boolean isKnown =
+                !isRpc && request.head().field("if-none-match").orElse("").contains(tag);
+        request.respond(isKnown ? 304 : 200, fields, card);
+    }
+
+    private Json rewriteResult(Json response, String listener) {
+        if (response instanceof Json.Array batch) {
+            return Json.array(batch.values().stream()
+                    .map(each -> rewriteResult(each, listener))
+                    .toList());
+        }
+        JsonMap envelope = objectOf(response);
+        return envelope.object("result")
+                .filter(result -> Stream.of("supportedInterfaces", "url").anyMatch(result.fields()::containsKey))
+                .map(card -> envelope.with("result", rewrite(card, listener)))
+                .orElse(envelope);
+    }
+
+    private JsonMap rewrite(JsonMap card, String listener) {
+        JsonMap rewritten = new CardRewriter(server, listener, card).rewrite();
+        if (!rewritten.array("signatures").equals(card.array("signatures")) && !hasDroppedSignatures.getAndSet(true)) {
+            log.accept("dropped the signatures of the agent's card, since they do not fit the card that callers get");
+        }
+        return rewritten;
+    }
+
+    private static byte[] read(ForwardResponse response) throws IOException {
+        byte[] bytes = response.body().readNBytes(MOST_BYTES + 1);
+        if (bytes.length > MOST_BYTES) {
+            throw new MalformedJsonException("it has more than " + MOST_BYTES + " bytes");
+        }
+        return bytes;
+    }
+
+    private static JsonMap objectOf(Json value) {
+        if (value instanceof JsonMap object) {
+            return object;
+        }
+        throw new MalformedJsonException("it is not a JSON object");
+    }
+
+    private static List<HttpField> without(Pattern names, List<HttpField> fields) {
+        return fields.stream()
+                .filter(field -> !names.matcher(field.name()).matches())
+                .collect(Collectors.toCollection(ArrayList::new));
+    }
+}
