@@ -1,7 +1,7 @@
 // Bytes and their text forms, and the lists of fields that everything signed or digested is made of.
 import { createHash } from 'node:crypto';
 
-/** Says that bytes do not have the form that docs/reference/crypto.md gives them. */
+/** Says that bytes do not have the form that docs/crypto.md gives them. */
 export class MalformedError extends Error {}
 
 const LARGEST_NUMBER = 2 ** 53 - 1;

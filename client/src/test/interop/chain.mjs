@@ -8,7 +8,7 @@ import { isSamePolicy } from './policy.mjs';
 const DIGITS = '0123456789abcdefghjkmnpqrstvwxyz';
 const FINGERPRINT_ROUNDS = 5200;
 
-/** Says that a link breaks a rule; the reason is a word of docs/reference/crypto.md. */
+/** Says that a link breaks a rule; the reason is a word of docs/crypto.md. */
 export class RefusedError extends Error {
   constructor(reason) {
     super(reason);

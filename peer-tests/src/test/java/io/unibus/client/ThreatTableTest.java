@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the tables of attacks in {@code docs/reference/crypto.md} say only what a test has shown, and leave out none of
+ * Tests that the tables of attacks in {@code docs/crypto.md} say only what a test has shown, and leave out none of
  * these attacks.
  */
 final class ThreatTableTest {
