@@ -1,5 +1,4 @@
-// Names of members: 1 to 32 code points, none of which is invisible or turns the direction of text.
-// The list is that of docs/crypto.md.
+// Names of members: 1 to 32 code points, none of which is invisible or turns the direction of text. The list is that of docs/crypto.md.
 import { MalformedError } from './bytes.mjs';
 
 const LONGEST = 32;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * these attacks.
  */
 final class ThreatTableTest {
-    private static final Path DOCUMENT = Path.of("..", "docs", "reference", "crypto.md");
+    private static final Path DOCUMENT = Path.of("..", "docs", "crypto.md");
 
     @Test
     void eachRowHasATest() throws IOException {
