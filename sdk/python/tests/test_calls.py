@@ -37,6 +37,28 @@ class CallsTest(BusTest):
         cls.caller, cls.worker = run(cls.shared_room())
 
     @asynchronous
+    async def test_worker_reads_on_after_its_half_close(self) -> None:
+        async def store(call: unibus.IncomingCall) -> None:
+            await call.send("ready")
+            await call.finish()
+            with self.fails("invalid-request", "no part can follow"):
+                await call.send("more")
+            raise unibus.CallError("full", f"no space for {await call.text()}")
+
+        async with self.worker.serve("store", store):
+            call = self.caller.call("store", half_close=True)
+            self.assertEqual([part.text async for part in call], ["ready"])
+            await call.finish("late")
+            with self.fails("full", "no space for late"):
+                await call.ended()
+
+    @asynchronous
+    async def test_call_goes_to_the_named_instance(self) -> None:
+        async with self.worker.serve("twice", echo), self.caller.serve("twice", echo):
+            first = (await self.caller.request("twice")).worker.id
+            self.assertEqual({(await self.caller.request("twice", instance=first)).worker.id for _ in range(20)}, {first})
+
+    @asynchronous
     async def test_function_replies_and_knows_its_caller(self) -> None:
         async def greet(call: unibus.IncomingCall) -> str:
             assert 0 < (call.time_left or 0) <= 30

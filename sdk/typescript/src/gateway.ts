@@ -22,6 +22,8 @@ export type StreamId = number | string;
 export interface Receiver {
   open?(): void;
   item?(value: Fields, seq: number): void;
+  /** No further item follows. */
+  endItems?(): void;
   end(result: Fields): void;
   fail(error: unknown): void;
 }
@@ -39,6 +41,7 @@ export interface Hello {
   endpoint: string;
   queues?: boolean;
   waits?: boolean;
+  ports?: boolean;
   limits: { lineBytes: number; requests: number; requestBytes: number; streams: number; waitingCalls?: number; waitingBytes?: number };
 }
 
@@ -70,6 +73,7 @@ export class Gateway {
   #shares: WaitingShares | undefined;
   #lineBytes = Number.POSITIVE_INFINITY;
   #hasQueues = false;
+  #hasPorts = false;
   #lastId = 0;
   #refusal: GatewayError | undefined;
 
@@ -114,6 +118,7 @@ export class Gateway {
     };
     if (hello.waits) this.#shares = new WaitingShares(waitingCalls, waitingBytes / 2);
     this.#hasQueues = hello.queues ?? false;
+    this.#hasPorts = hello.ports ?? false;
     return hello;
   }
 
@@ -121,6 +126,11 @@ export class Gateway {
   checkQueueOptions(...options: unknown[]): void {
     if (this.#hasQueues || options.every((option) => option === undefined || option === false)) return;
     throw new GatewayError('gateway-incompatible', 'This command unibus has no queues: install version 0.3 or newer');
+  }
+
+  #checkPortOptions({ instance, halfClose }: Abortable & { instance?: string; halfClose?: boolean }): void {
+    if (this.#hasPorts || (instance === undefined && !halfClose)) return;
+    throw new GatewayError('gateway-incompatible', 'This command unibus has no instance or halfClose: install version 0.3 or newer');
   }
 
   /** Refuses waiting calls if the gateway would let them fail as `busy`. */
@@ -152,6 +162,7 @@ export class Gateway {
     params.signal?.throwIfAborted();
     if (this.#refusal) throw this.#refusal;
     if (lane === 'waiting') this.checkWaiting();
+    this.#checkPortOptions(params);
     const id = ++this.#lastId;
     const fields = encode(params);
     let line = JSON.stringify({ jsonrpc: '2.0', id, method, params: fields });
@@ -230,7 +241,7 @@ export class Gateway {
       const receiver = this.#exchanges.get(params.stream)?.receiver;
       if (method === 'item') receiver?.item?.(params.value, params.seq);
       else if (method === 'open') receiver?.open?.();
-      else if (method === 'end') receiver?.end({});
+      else if (method === 'end') receiver?.endItems?.();
       else if (method === 'cancelled') receiver?.fail(decodeError(params.error));
     } else if (id === undefined || id === null) {
       this.#log(text); // such as a warning of the Java machine

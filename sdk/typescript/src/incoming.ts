@@ -33,6 +33,8 @@ export interface IncomingCall extends AsyncIterable<Content> {
 export interface JsonCall extends IncomingCall {
   /** Reads all that the caller sends, up to 16 MiB, as one JSON value. Nothing checks that it is a `V`. */
   json<V = unknown>(): Promise<V>;
+  /** Ends the reply, while the handler goes on reading. Only a caller with `halfClose` sees that before the handler returns. */
+  finish(): Promise<void>;
   [Symbol.asyncIterator](): AsyncIterator<WithJson<Content>>;
 }
 
@@ -84,7 +86,8 @@ export class IncomingStream {
     const inbox = new Inbox<WithJson<Content>>(gateway);
     this.#inbox = inbox;
     inbox.id = stream as string;
-    gateway.adopt(inbox.id, { item: inbox.item.bind(inbox), end: () => inbox.end(), fail: (error) => this.#lose(error) });
+    const end = () => inbox.end();
+    gateway.adopt(inbox.id, { item: inbox.item.bind(inbox), endItems: end, end, fail: (error) => this.#lose(error) });
   }
 
   /** Returns what a hook learns of the call or job. */
@@ -103,6 +106,7 @@ export class IncomingStream {
       text: async () => Buffer.from(await bytes()).toString(),
       json: async () => JSON.parse(await call.text()),
       send: (body) => this.#send(body),
+      finish: () => this.#sayInOrder('finish', { halfClose: true }),
       [Symbol.asyncIterator]: () => ({ next: () => this.#inbox.next() }),
     };
     return call;
@@ -171,9 +175,13 @@ export class IncomingStream {
   }
 
   async #send(body: Body): Promise<void> {
+    await this.#sayInOrder('send', encodeBody(body));
+  }
+
+  async #sayInOrder(method: string, params: Fields): Promise<void> {
     this.#sending++;
     try {
-      await this.#say('send', encodeBody(body), 'part');
+      await this.#say(method, params, 'part');
     } finally {
       this.#sending--;
     }

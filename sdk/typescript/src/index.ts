@@ -17,5 +17,5 @@ export { json, type WithJson } from './json.js';
 export type { Room } from './room.js';
 export type { ErrorListener, Service } from './services.js';
 export type { JobSteps } from './steps.js';
-export type { Call, ReplyStream, Stream, Subscription } from './streams.js';
+export type { Call, HalfCloseCall, ReplyStream, Stream, Subscription } from './streams.js';
 export type * from './types.js';

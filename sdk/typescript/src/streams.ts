@@ -1,3 +1,4 @@
+import { CallError } from './errors.js';
 import type { Gateway, Lane } from './gateway.js';
 import type { Around } from './hook.js';
 import { Inbox } from './inbox.js';
@@ -36,6 +37,12 @@ export interface Call extends ReplyStream {
   finish(body?: Body, options?: Abortable): Promise<void>;
 }
 
+/** A {@link Call} whose parts end when the handler calls `finish`. You can still send then. */
+export interface HalfCloseCall extends Call {
+  /** Resolves when the handler has returned, and rejects if the call has failed. It discards the parts that were not read. */
+  ended(): Promise<void>;
+}
+
 /** A stream that the program has asked for. The interfaces above show what applies to each kind. */
 export class RequestedStream<T> implements Stream<T> {
   worker: Instance | undefined;
@@ -45,6 +52,7 @@ export class RequestedStream<T> implements Stream<T> {
   /** Settles when the stream is over, however that came about. */
   readonly #ended = deferred();
   #isClosed = false;
+  #hasResult = false;
   readonly #signal: AbortSignal | undefined;
   #failure: { error: unknown } | undefined;
   #stopListening = ignore;
@@ -57,8 +65,10 @@ export class RequestedStream<T> implements Stream<T> {
     const receiver = {
       open: this.#opened.resolve,
       item: inbox.item.bind(inbox),
+      endItems: () => inbox.end(),
       end: (result: Fields) => {
         this.worker = decode<{ worker?: Instance }>(result).worker;
+        this.#hasResult = !this.#isClosed;
         this.#opened.resolve();
         this.#stopListening();
         this.#ended.resolve();
@@ -113,6 +123,12 @@ export class RequestedStream<T> implements Stream<T> {
 
   finish(body?: Body, options?: Abortable): Promise<void> {
     return this.#say('finish', body, options);
+  }
+
+  async ended(): Promise<void> {
+    while (!(await this.next()).done);
+    await this.#ended.promise;
+    if (!this.#hasResult) throw new CallError('cancelled', 'The call was closed before its end', { ran: 'unknown' });
   }
 
   close(): void {

@@ -102,6 +102,8 @@ export interface CallOptions extends Abortable {
   headers?: Readonly<Record<string, string>> | undefined;
   /** The endpoints that may get the call. By default any member that offers the service may. */
   workers?: readonly string[] | undefined;
+  /** The id of the only instance that may get the call, such as `reply.worker.id` of an earlier one. */
+  instance?: string | undefined;
   /** Lets the call run again if its worker seems lost. */
   idempotent?: boolean | undefined;
   /** Lets the call wait until its time-out for a worker with a free slot. By default as given to `connect`. */

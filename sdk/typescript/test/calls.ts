@@ -14,6 +14,33 @@ test('a request has its caller, headers and bytes', async () => {
   assert.equal((await caller.request('who', undefined, { headers: { trace_id: '7' } })).text, `${bob.endpoint} 7`);
 });
 
+test('a worker reads on after its half-close', async () => {
+  const [worker, caller] = await sharedRoom('calls.half');
+  await using _ = await worker.serve('store', async (call) => {
+    await call.send('ready');
+    await call.finish();
+    if ((await call.text()) !== 'small') throw new CallError('full', 'no space');
+  });
+  const store = async (text: string) => {
+    await using call = await caller.call('store', { halfClose: true });
+    assert.deepEqual(await texts(call), ['ready']);
+    await call.finish(text);
+    await call.ended();
+  };
+
+  await store('small');
+  await assert.rejects(store('large'), { code: 'full' });
+});
+
+test('a call goes to the named instance', async () => {
+  const [worker, caller] = await sharedRoom('calls.instance');
+  await using _one = await worker.serve('twice', () => '');
+  await using _two = await caller.serve('twice', () => '');
+
+  const instance = (await caller.request('twice')).worker.id;
+  for (let i = 0; i < 20; i++) assert.equal((await caller.request('twice', '', { instance })).worker.id, instance);
+});
+
 test("a caller gets the code that a handler chose, and none of the worker's secrets", async () => {
   const [worker, caller] = await sharedRoom('calls.errors');
   const secret = new RangeError('secret');

@@ -55,6 +55,7 @@ class Exchange:
         self.opened = False
         self.cancelled = False
         self.ended = False
+        self.half_closed = False
         self.items: deque[Json] = deque()
         self.result: Json | None = None
         self.error: UnibusError | None = None

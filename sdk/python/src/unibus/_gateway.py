@@ -56,6 +56,7 @@ class Gateway:
         self._open_bytes = 0
         self._open_streams = 0
         self._limits = {"line_bytes": 1024, "requests": 4, "request_bytes": 4096, "streams": 0}  # enough for hello
+        self.has_half_close = False
         self._service_error: UnibusError | None = None
         self._run_may_end = asyncio.Event()
         self._failure: GatewayError | None = None
@@ -67,6 +68,7 @@ class Gateway:
         if hello["protocol"] != _PROTOCOL:
             raise GatewayError("gateway-version", f"unibus {hello['version']} speaks another protocol: install the package of that release")
         self._limits = hello["limits"]
+        self.has_half_close = bool(hello.get("ports"))
         self._waiting_calls = WaitingCalls(self.home.loop, self._limits.get("waiting_calls", 0), self._limits.get("waiting_bytes", 0))
         return hello
 
@@ -245,6 +247,8 @@ class Gateway:
         elif method == "open":
             exchange.opened = True
             self._opening.discard(stream)
+        elif method == "end" and exchange.method == "call":
+            exchange.half_closed = True
         elif method == "end":
             exchange.succeed({})
         elif method == "cancelled":

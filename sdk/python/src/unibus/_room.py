@@ -99,15 +99,17 @@ class Room:
         timeout: float | None = 30.0,
         headers: Mapping[str, str] | None = None,
         workers: Iterable[str] | None = None,
+        instance: str | None = None,
         idempotent: bool = False,
         wait: bool | None = None,
     ) -> Reply:
         """Calls a service and waits for the whole reply. Any member may offer any service: `workers` names those that may see the call.
 
+        With `instance`, only the instance with that id gets the call, such as ``reply.worker.id`` of an earlier one.
         An `idempotent` call may run again when its worker seems lost. Cancelling the task cancels the call.
         With `wait`, the call waits within its `timeout` for a worker with a free slot. The default is that of `connect`.
         """
-        target = self._target(service, timeout, headers, workers, idempotent, wait) | _wire.payload(content, json)
+        target = self._target(service, timeout, headers, workers, instance, idempotent, wait) | _wire.payload(content, json)
         if self._hook is None:
             return _wire.reply(await self._link.request("request", target))
         operation = self._operation("call", target)
@@ -125,11 +127,12 @@ class Room:
         timeout: float | None = None,
         headers: Mapping[str, str] | None = None,
         workers: Iterable[str] | None = None,
+        instance: str | None = None,
         idempotent: bool = False,
         wait: bool | None = None,
     ) -> ReplyStream:
         """Calls a service like `request`, and gives the parts of its reply as they come."""
-        target = self._target(service, timeout, headers, workers, idempotent, wait) | _wire.payload(content, json)
+        target = self._target(service, timeout, headers, workers, instance, idempotent, wait) | _wire.payload(content, json)
         return self._begin_call(ReplyStream, target)
 
     def call(
@@ -141,10 +144,18 @@ class Room:
         timeout: float | None = None,
         headers: Mapping[str, str] | None = None,
         workers: Iterable[str] | None = None,
+        instance: str | None = None,
         wait: bool | None = None,
+        half_close: bool = False,
     ) -> Call:
-        """Begins a call in which both sides send parts. It carries bodies of any size."""
-        target = self._target(service, timeout, headers, workers, idempotent=False, wait=wait) | _wire.payload(content, json)
+        """Begins a call in which both sides send parts. It carries bodies of any size.
+
+        With `half_close`, the parts end when the handler calls `finish`, and you can still send. `Call.ended` then gives the outcome.
+        """
+        target = self._target(service, timeout, headers, workers, instance, idempotent=False, wait=wait) | _wire.payload(content, json)
+        if half_close:
+            require(self._link, "ports", "half-close")
+            target["half_close"] = True
         return self._begin_call(Call, target | {"two_way": True})
 
     def serve(
@@ -383,6 +394,7 @@ class Room:
         timeout: float | None,
         headers: Mapping[str, str] | None,
         workers: Iterable[str] | None,
+        instance: str | None,
         idempotent: bool,
         wait: bool | None,
     ) -> Json:
@@ -391,6 +403,9 @@ class Room:
             target["headers"] = dict(headers)
         if workers is not None:
             target["workers"] = _wire.strings(workers)
+        if instance is not None:
+            require(self._link, "ports", "calls to one instance")
+            target["instance"] = instance
         if idempotent:
             target["idempotent"] = idempotent
         if self._link.settings.wait if wait is None else wait:

@@ -72,6 +72,11 @@ class IncomingCall:
         """Sends a part of the reply, and waits until the caller has room for more."""
         await self._gateway.request("send", {"stream": self._exchange.id, **_wire.payload(content, json)})
 
+    async def finish(self) -> None:
+        """Ends the reply, while the handler goes on reading. Only a caller with `half_close` sees that before the handler returns."""
+        if self._gateway.has_half_close:  # an older gateway would end the whole call
+            await self._gateway.request("finish", {"stream": self._exchange.id, "half_close": True})
+
 
 CallHandler = Callable[[IncomingCall], Awaitable[Payload | None] | AsyncIterable[Payload]]
 """An async function that returns the reply, or an async generator that yields its parts."""

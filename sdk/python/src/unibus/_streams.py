@@ -47,6 +47,8 @@ class Reader:
         if exchange.cancelled:
             raise StopAsyncIteration
         if not exchange.items:
+            if exchange.half_closed:
+                raise StopAsyncIteration
             if not exchange.ended:
                 raise TimeoutError(f"nothing has come within {timeout} s")
             exchange.check()
@@ -58,7 +60,7 @@ class Reader:
         return item
 
     def _is_ready(self) -> bool:
-        return bool(self._exchange.items) or self._exchange.cancelled
+        return bool(self._exchange.items) or self._exchange.cancelled or self._exchange.half_closed
 
     def acknowledge(self) -> None:
         if self._taken > self._acknowledged and not (self._exchange.cancelled or self._exchange.ended):
@@ -114,6 +116,7 @@ class _OwningIterator(Generic[_T]):
 
     def __init__(self, stream: Stream[_T]) -> None:
         self._stream = stream
+        self._owns = True
 
     def __aiter__(self) -> AsyncIterator[_T]:
         return self
@@ -121,12 +124,14 @@ class _OwningIterator(Generic[_T]):
     async def __anext__(self) -> _T:
         try:
             return await anext(self._stream)
-        except BaseException:
+        except BaseException as error:
+            self._owns = not (isinstance(error, StopAsyncIteration) and self._stream._exchange.half_closed)
             self._abandon()  # the traceback keeps this iterator alive
             raise
 
     def _abandon(self) -> None:
-        self._stream._gateway.abandon(self._stream._exchange)
+        if self._owns:
+            self._stream._gateway.abandon(self._stream._exchange)
 
     def __del__(self) -> None:
         self._abandon()
@@ -163,6 +168,13 @@ class Call(ReplyStream):
     async def finish(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Tells the worker that nothing follows `content`. The reply can still be read."""
         await self._say("finish", _wire.either(content, json))
+
+    async def ended(self) -> None:
+        """Waits until the handler has returned, and discards the parts that were not read. Raises if the call has failed."""
+        while await anext(self, None) is not None:
+            pass
+        await self._exchange.until()
+        self._exchange.check()
 
     async def _say(self, method: str, content: Payload | None) -> None:
         exchange = self._exchange

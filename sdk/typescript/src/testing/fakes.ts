@@ -21,6 +21,7 @@ export class FakeCall implements JsonCall {
   /** The parts of the reply so far. */
   readonly sent: WithJson<Content>[] = [];
   readonly #unread: WithJson<Content>[];
+  #isFinished = false;
   #whole: Promise<Uint8Array> | undefined;
 
   /** Takes what the caller sends. `name` and `endpoint` are those of the caller, and `signal` cancels the call. */
@@ -41,7 +42,11 @@ export class FakeCall implements JsonCall {
   readonly json: JsonCall['json'] = async () => JSON.parse(await this.text());
   readonly send: (body: Body) => Promise<void> = async (body) => {
     this.signal.throwIfAborted();
+    if (this.#isFinished) throw new UnibusError('invalid-request', 'the reply is finished, so no part can follow');
     this.sent.push(contentOf(body));
+  };
+  readonly finish: () => Promise<void> = async () => {
+    this.#isFinished = true;
   };
 
   async *[Symbol.asyncIterator](): AsyncIterator<WithJson<Content>> {

@@ -77,6 +77,7 @@ class IncomingCall(_HandlerBound[_services.IncomingCall], _Cancellable):
     text = blocking(_services.IncomingCall.text)
     json = blocking(_services.IncomingCall.json)
     send = blocking(_services.IncomingCall.send)
+    finish = blocking(_services.IncomingCall.finish)
 
 
 class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):

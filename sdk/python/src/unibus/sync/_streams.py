@@ -72,3 +72,4 @@ class Call(ReplyStream):
 
     send = blocking(_streams.Call.send)
     finish = blocking(_streams.Call.finish)
+    ended = blocking(_streams.Call.ended)

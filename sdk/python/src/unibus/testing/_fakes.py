@@ -30,6 +30,7 @@ class FakeCall(IncomingCall):
         """The parts of the reply so far."""
         self._unread = deque(map(_content, parts))
         self._deadline = None
+        self._finished = False
         self._whole = bytearray()
 
     async def __anext__(self) -> Content:
@@ -39,7 +40,13 @@ class FakeCall(IncomingCall):
 
     async def send(self, content: Payload | None = None, *, json: object = ABSENT) -> None:
         """Adds a part to `sent`."""
+        if self._finished:
+            raise UnibusError("invalid-request", "the reply is finished, so no part can follow")
         self.sent.append(_content(_wire.either(content, json)))
+
+    async def finish(self) -> None:
+        """Refuses further parts."""
+        self._finished = True
 
     async def run(self, handler: CallHandler) -> Content:
         """Runs a handler, and returns its whole reply with the type of the first part. Raises what the handler raises."""

@@ -22,7 +22,7 @@ final class LayersTest {
     private static final List<List<String>> LAYERS = List.of(
             List.of(".json", ".thread"),
             List.of(".view", ".loopback", ".forward"),
-            List.of(".session"),
+            List.of(".session", ".port"),
             List.of(".operation", ".port.http"),
             List.of("", ".port.a2a"),
             List.of(".stdio", ".http", ".chat"));

@@ -2,6 +2,7 @@ package io.unibus.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.unibus.client.BusRoom;
@@ -309,5 +310,46 @@ final class CallsIT {
         uses.forEach(use -> assertThatExceptionOfType(ProblemException.class)
                 .isThrownBy(use::run)
                 .withMessageContaining("need an encrypted room"));
+    }
+
+    @Test
+    void halfCloseEndsTheReplyOnlyForCallersThatAskForIt() {
+        worker.serve("store", call -> {
+            call.send("ready");
+            call.finish();
+            assertThatThrownBy(() -> call.send("more")).isInstanceOf(IllegalStateException.class);
+            throw new CallException("got-" + call.text(), "no space");
+        });
+
+        OutgoingCall asking = caller.call(CallRequest.to("store").halfClose());
+        assertThat(asking.text()).isEqualTo("ready");
+        assertThat(asking.next()).isEmpty();
+        asking.send("late");
+        asking.finish();
+        assertFails("got-late", CallException.Ran.YES, asking::awaitEnd);
+
+        OutgoingCall other = caller.stream("store", "all");
+        assertThat(other.next().orElseThrow().text()).isEqualTo("ready");
+        assertFails("got-all", CallException.Ran.YES, other::next);
+    }
+
+    @Test
+    void callsGoOnlyToTheNamedInstanceAlsoWhenTheyWait() {
+        worker.serve("twice", call -> {});
+        connect("bob").room(caller.id()).serve("twice", call -> {});
+        CallRequest any = CallRequest.to("twice");
+        CallRequest absent = any.instance("0".repeat(32));
+        var waiting = caller.requestAsync(absent.waitForWorker(true));
+        String first = caller.request(any).worker().id();
+
+        for (int i = 0; i < 40; i++) {
+            assertThat(caller.request(any.instance(first).waitForWorker(i % 2 == 0))
+                            .worker()
+                            .id())
+                    .isEqualTo(first);
+        }
+        assertFails(CallException.NO_WORKER, CallException.Ran.NO, () -> caller.request(absent));
+        assertThat(waiting).isNotDone();
+        assertThatThrownBy(() -> any.instance("Bob")).hasMessageContaining("the id of an instance");
     }
 }

@@ -9,6 +9,7 @@ import io.unibus.client.call.InstanceInfo;
 import io.unibus.protocol.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,7 @@ public final class RemotePort {
                 .toList();
         List<InstanceInfo> offering = room.present().stream()
                 .filter(instance -> forms.stream().anyMatch(form -> form.isOfferedBy(instance)))
+                .sorted(Comparator.comparing(ProcessTag::of)) // so that a restarted listener finds the same process
                 .toList();
         FirstWorkers memory = FirstWorkers.of(stateDirectory.resolve("ports"), room.id(), name);
         List<Endpoint> members = from.isEmpty() ? memory.read() : from;

@@ -6,12 +6,9 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.gateway.loopback.LoopbackAddress;
 import java.io.IOException;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /** Listens on loopback, and carries each connection to a port of a room. The creator closes it, which resets the open connections. */
@@ -19,52 +16,28 @@ public final class TcpListener implements AutoCloseable {
     /** The time in which a client can still take the bytes that came before the failure of its call. */
     private static final long LAST_BYTES_MILLIS = 1_000;
 
-    private static final long ACCEPT_PAUSE_MILLIS = 1_000;
-
-    private final ServerSocketChannel server;
-    private final LoopbackAddress address;
+    private final PortAcceptor server;
     private final RemotePort port;
     private final Consumer<String> log;
     private final TcpConnections connections = new TcpConnections();
 
-    private TcpListener(ServerSocketChannel server, LoopbackAddress address, RemotePort port, Consumer<String> log) {
+    private TcpListener(PortAcceptor server, RemotePort port, Consumer<String> log) {
         this.server = server;
-        this.address = address;
         this.port = port;
         this.log = log;
     }
 
     /** Starts to listen, or throws why the address cannot be used. */
     public static TcpListener start(LoopbackAddress address, RemotePort port, Consumer<String> log) throws IOException {
-        ServerSocketChannel server = ServerSocketChannel.open();
-        try {
-            server.socket().bind(address.socketAddress(), PortService.MOST_CONNECTIONS);
-        } catch (IOException e) {
-            server.close();
-            throw e;
-        }
-        TcpListener listener =
-                new TcpListener(server, address.withPort(server.socket().getLocalPort()), port, log);
-        listener.connections.threads.execute(listener::acceptAll);
+        PortAcceptor server = PortAcceptor.bind(address);
+        TcpListener listener = new TcpListener(server, port, log);
+        listener.connections.threads.execute(() -> server.acceptAll(listener::admit, log));
         return listener;
     }
 
     /** Returns the address with the port that it got. */
     public LoopbackAddress address() {
-        return address;
-    }
-
-    private void acceptAll() {
-        while (server.isOpen() && !Thread.currentThread().isInterrupted()) {
-            try {
-                admit(server.accept());
-            } catch (IOException | RejectedExecutionException e) {
-                if (server.isOpen()) {
-                    log.accept("cannot accept a connection: " + e.getMessage());
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ACCEPT_PAUSE_MILLIS));
-                }
-            }
-        }
+        return server.address();
     }
 
     private void admit(SocketChannel socket) throws IOException {
