@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What {@code --a2a} does to cards and requests. The JSON of these tests is written with single quotes. */
 @SuppressWarnings("NullAway.Init") // set before all tests
+@Tag("long")
 final class AgentPortIT {
     private static final String CARD = "/.well-known/agent-card.json";
 

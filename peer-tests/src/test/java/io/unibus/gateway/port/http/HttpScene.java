@@ -58,7 +58,7 @@ final class HttpScene {
     }
 
     ServerSocket server() throws IOException {
-        ServerSocket server = closeLater(new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1")));
+        ServerSocket server = closeLater(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
         server.setSoTimeout(SOON_MILLIS);
         return server;
     }
