@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a request asks of an agent. Names are compared by their letters alone, since agents also accept snake case, other capitals
+ * A summary of a request to an agent. Names are compared by their letters alone, since agents also accept snake case, other capitals
  * and the names of A2A 0.3. The body is scanned without a tree, which sees repeated fields and keeps no file in memory twice.
  */
 final class AgentRequest {

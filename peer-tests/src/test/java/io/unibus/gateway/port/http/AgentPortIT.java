@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code --a2a} does to cards and requests. The JSON of these tests is written with single quotes. */
+/** Tests the cards and requests of an A2A port. The JSON of these tests is written with single quotes. */
 @SuppressWarnings("NullAway.Init") // set before all tests
 @Tag("long")
 final class AgentPortIT {
