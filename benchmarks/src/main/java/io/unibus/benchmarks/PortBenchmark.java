@@ -93,7 +93,12 @@ final class PortBenchmark {
     }
 
     private static Turn repeat(Callable<?> action, Duration time) throws Exception {
-        return CallBenchmark.take(Requests.oneAtATime(action::call), 1, time);
+        return CallBenchmark.take(
+                Requests.oneAtATime(() -> {
+                    var unused = action.call();
+                }),
+                1,
+                time);
     }
 
     private void compare(Speed own, String baseline, Speed other) {

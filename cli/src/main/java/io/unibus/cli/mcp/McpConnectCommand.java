@@ -1,10 +1,10 @@
 package io.unibus.cli.mcp;
 
 import io.unibus.cli.call.BusRoomCommand;
-import io.unibus.cli.call.ServingLoop;
 import io.unibus.cli.gateway.LoopbackListener;
 import io.unibus.cli.gateway.TokenFile;
 import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.peer.ServingLoop;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.ExitHook;
 import io.unibus.cli.terminal.PipeWatcher;

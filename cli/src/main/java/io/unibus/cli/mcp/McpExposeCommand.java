@@ -1,9 +1,9 @@
 package io.unibus.cli.mcp;
 
 import io.unibus.cli.call.BusRoomCommand;
-import io.unibus.cli.call.ServingLoop;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.HttpTargetConverter;
+import io.unibus.cli.peer.ServingLoop;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ControlPlaneClient;

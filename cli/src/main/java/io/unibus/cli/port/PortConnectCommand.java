@@ -1,9 +1,9 @@
 package io.unibus.cli.port;
 
 import io.unibus.cli.call.BusRoomCommand;
-import io.unibus.cli.call.ServingLoop;
 import io.unibus.cli.gateway.TokenFile;
 import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.peer.ServingLoop;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;

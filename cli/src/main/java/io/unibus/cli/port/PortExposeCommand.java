@@ -1,8 +1,8 @@
 package io.unibus.cli.port;
 
 import io.unibus.cli.call.BusRoomCommand;
-import io.unibus.cli.call.ServingLoop;
 import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.peer.ServingLoop;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;

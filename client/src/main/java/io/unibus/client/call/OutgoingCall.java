@@ -30,11 +30,12 @@ public interface OutgoingCall extends CallStream, AutoCloseable {
     }
 
     /**
-     * Runs an action once if the call fails, also while nobody reads or sends. It runs on a thread of the client.
+     * Runs an action once if the call fails, also while nobody reads or sends. It gets the {@code CallException}, on a
+     * thread of the client.
      *
      * @throws UnsupportedOperationException in the default implementation
      */
-    default void whenFailed(Consumer<CallException> action) {
+    default void whenFailed(Consumer<RuntimeException> action) {
         throw new UnsupportedOperationException("this call does not report its failure");
     }
 

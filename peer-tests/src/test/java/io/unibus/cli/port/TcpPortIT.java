@@ -79,7 +79,7 @@ final class TcpPortIT {
 
     @BeforeAll
     static void makeRoom() {
-        team = BUS.room("team", "Alice", "Bob", "Carol");
+        team = BUS.room("ports", "Alice", "Bob", "Carol");
     }
 
     @BeforeEach
@@ -151,6 +151,7 @@ final class TcpPortIT {
         }
         Ends idle = connect(server);
 
+        long begin = System.nanoTime();
         rooms.get(0).remove(BUS.profile("Rita").identity().endpoint());
 
         assertReset(idle.server);
@@ -158,6 +159,7 @@ final class TcpPortIT {
         for (Future<?> flood : floods) {
             assertThatThrownBy(() -> flood.get(20, TimeUnit.SECONDS)).hasCauseInstanceOf(SocketException.class);
         }
+        System.out.println("TcpPortIT: all ended " + (System.nanoTime() - begin) / 1_000_000 + " ms after the removal");
         awaitLog("member");
     }
 
@@ -222,6 +224,7 @@ final class TcpPortIT {
         listen();
         Exposed second = expose(BUS.connect("Bob").room(rooms.get(1).id()), offer());
         Exposed stranger = expose(rooms.get(0), offer());
+        await(() -> offers() == 3);
         for (int i = 0; i < 10; i++) {
             var unused = connect(first.server);
         }
@@ -292,11 +295,16 @@ final class TcpPortIT {
                         offer, own(new TcpExposure(new TcpTarget("localhost", server.getLocalPort()), log::add)))));
     }
 
+    private long offers() {
+        return rooms.get(2).present().stream()
+                .flatMap(instance -> instance.services().stream())
+                .filter(service -> service.name().equals("tcp/" + name))
+                .count();
+    }
+
     private void listen(Endpoint... from) throws Exception {
         BusRoom room = rooms.get(2);
-        await(() -> room.present().stream()
-                .flatMap(instance -> instance.services().stream())
-                .anyMatch(service -> service.name().equals("tcp/" + name)));
+        await(() -> offers() > 0);
         RemotePort remote = RemotePort.find(room, name, List.of(from), state, log::add);
         port = own(TcpListener.start(LoopbackAddress.parse("127.0.0.1:0"), remote, log::add))
                 .address()

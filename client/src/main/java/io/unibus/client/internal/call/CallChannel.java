@@ -102,6 +102,9 @@ final class CallChannel {
         public void leave(Optional<CallMessage> last) {
             hasLeft = true;
             places.remove(id);
+            if (side.takesHalfClose()) {
+                List.copyOf(places.values()).forEach(other -> other.side.sharedWindowFreed());
+            }
             if (isAwake) {
                 awake.remove(this);
             }

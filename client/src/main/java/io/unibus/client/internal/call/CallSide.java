@@ -27,7 +27,7 @@ abstract class CallSide {
     /** Calls with half-close stand for connections. Hundreds may stall at once, and a full window for each would fill the heap. */
     private static final int SHARED_WINDOW_BYTES = 32 << 20;
 
-    /** What such a call may always be ahead, so that stalled calls stop no other. */
+    /** The bytes by which such a call may always be ahead, so that stalled calls stop no other. */
     private static final int OWN_WINDOW_BYTES = 32 << 10;
 
     /** The place of a side in a channel. */
@@ -301,6 +301,12 @@ abstract class CallSide {
             wake(); // a reply may be held back
         }
         return !awaitsSpace;
+    }
+
+    final void sharedWindowFreed() {
+        if (awaitsSpace) {
+            signal();
+        }
     }
 
     /** Returns whether the side must wait for its own parts to be taken, since its channel is far ahead. */

@@ -74,7 +74,7 @@ final class CallerHandle extends CallHandle implements OutgoingCall {
     }
 
     @Override
-    public void whenFailed(Consumer<CallException> action) {
+    public void whenFailed(Consumer<RuntimeException> action) {
         var unused = side.failed.thenAcceptAsync(action, clock.runtime().executor(ClientRuntime.Work.CALLS));
     }
 

@@ -1,6 +1,5 @@
-package io.unibus.cli.call;
+package io.unibus.cli.peer;
 
-import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.ProcessSignals;
 import io.unibus.client.UnibusClient;
 import java.util.List;
