@@ -93,12 +93,7 @@ final class PortBenchmark {
     }
 
     private static Turn repeat(Callable<?> action, Duration time) throws Exception {
-        return CallBenchmark.take(
-                Requests.oneAtATime(() -> {
-                    var unused = action.call();
-                }),
-                1,
-                time);
+        return CallBenchmark.take(Requests.oneAtATime(action), 1, time);
     }
 
     private void compare(Speed own, String baseline, Speed other) {
