@@ -30,6 +30,9 @@ public final class RemotePort {
     /** Less than a call waits for a node, so that the listener's own outage does not count against its instance. */
     private static final Duration SEARCH_LIMIT = Duration.ofSeconds(25);
 
+    /** A slot is free only a moment after its client has the last byte, and that client may already be back. */
+    private static final Duration RELEASE_TIME = Duration.ofMillis(200);
+
     private final BusRoom room;
     private final PortService service;
     private final List<Endpoint> members;
@@ -104,7 +107,8 @@ public final class RemotePort {
         while (true) {
             InstanceInfo instance = current(offering());
             try {
-                return attempt.apply(toAnyInstance().instance(instance.id()).waitForWorker(false));
+                return twiceIfBusy(
+                        attempt, toAnyInstance().instance(instance.id()).waitForWorker(false));
             } catch (CallException e) {
                 long waited = System.nanoTime() - start;
                 if (e.ran() != CallException.Ran.NO
@@ -123,6 +127,23 @@ public final class RemotePort {
                     }
                 }
             }
+        }
+    }
+
+    private static <T> T twiceIfBusy(Function<CallRequest, T> attempt, CallRequest request) {
+        try {
+            return attempt.apply(request);
+        } catch (CallException e) {
+            if (!e.code().equals(CallException.BUSY)) {
+                throw e;
+            }
+            try {
+                Thread.sleep(RELEASE_TIME.toMillis());
+            } catch (InterruptedException interrupt) {
+                Thread.currentThread().interrupt();
+                throw e;
+            }
+            return attempt.apply(request);
         }
     }
 
@@ -156,8 +177,12 @@ public final class RemotePort {
     }
 
     private List<InstanceInfo> offering() {
+        return offering(service);
+    }
+
+    private List<InstanceInfo> offering(PortService form) {
         try {
-            return room.present().stream().filter(service::isOfferedBy).toList();
+            return room.present().stream().filter(form::isOfferedBy).toList();
         } catch (UnreachableException e) {
             return List.of();
         }
@@ -167,7 +192,7 @@ public final class RemotePort {
     public CallException explain(CallException failure) {
         return switch (failure.code()) {
             case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE ->
-                notOffered(service.service(), members, offering());
+                changedForm().orElseGet(() -> notOffered(service.service(), members, offering()));
             case CallException.BUSY ->
                 new CallException(
                         failure.code(),
@@ -178,6 +203,19 @@ public final class RemotePort {
                         failure.code(), failure.getMessage() + ": ask for a place in --allow of `unibus port expose`");
             default -> failure;
         };
+    }
+
+    private Optional<CallException> changedForm() {
+        return Stream.of(PortService.Form.values())
+                .filter(form -> form != service.form())
+                .map(form -> new PortService(service.name(), form))
+                .filter(other ->
+                        offering(other).stream().map(InstanceInfo::endpoint).anyMatch(members::contains))
+                .findFirst()
+                .map(other -> new CallException(
+                        CallException.NO_WORKER,
+                        service.service() + " is now offered as " + other.service()
+                                + ": restart `unibus port connect`"));
     }
 
     private static CallException notOffered(String name, List<Endpoint> members, List<InstanceInfo> offering) {

@@ -1,6 +1,7 @@
 package io.unibus.gateway.port.http;
 
 import io.unibus.client.CallException;
+import io.unibus.client.UnreachableException;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.OutgoingCall;
@@ -11,9 +12,14 @@ import java.net.ProtocolException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -22,6 +28,8 @@ import java.util.function.Function;
 final class RequestRouter {
     /** An instance that changes its node is back within this time. */
     private static final Duration RECONNECT_TIME = Duration.ofSeconds(5);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** A call that an instance has taken, with the first part of its reply. */
     static final class Taken {
@@ -43,6 +51,9 @@ final class RequestRouter {
     private final boolean balances;
     private final Duration slotLimit;
 
+    /** The instance of each open request that has named one. Each request has its own key. */
+    private final Map<Object, String> named = new ConcurrentHashMap<>();
+
     RequestRouter(RemotePort port, boolean balances, Duration slotLimit) {
         this.port = port;
         this.balances = balances;
@@ -56,12 +67,21 @@ final class RequestRouter {
      */
     Taken open(RequestHead head, CompletableFuture<?> over) {
         byte[] part = head.encode();
+        long deadline = System.nanoTime() + slotLimit.toNanos();
+        Object key = new Object();
         Function<CallRequest, Taken> attempt = request -> {
+            if (over.isDone()) {
+                throw new CallException(CallException.CANCELLED, "the client has gone");
+            }
             OutgoingCall call =
                     port.room().call(request.bytes(HeadCodec.TYPE, part).halfClose());
-            var unused = over.thenRun(call::cancel);
+            request.instance().ifPresent(instance -> named.put(key, instance));
+            var unused = over.thenRun(() -> {
+                named.remove(key);
+                call.cancel();
+            });
             if (request.waitsForWorker().orElse(false)) {
-                awaitSlot(call);
+                awaitSlot(call, request, deadline);
             }
             return new Taken(call, HeadCodec.nextPart(call));
         };
@@ -74,8 +94,8 @@ final class RequestRouter {
             try {
                 return inFreeSlot(port.toAnyInstance(), attempt);
             } catch (CallException e) {
-                if (e.code().equals(HttpPortExposure.UNREACHABLE)) {
-                    return atRunningServer(attempt).orElseThrow(() -> e);
+                if (isDeclined(e)) {
+                    return atWillingInstance(attempt).orElseThrow(() -> port.explain(e));
                 }
                 if (!e.code().equals(CallException.NO_WORKER)
                         || System.nanoTime() - start > RECONNECT_TIME.toNanos()
@@ -86,20 +106,43 @@ final class RequestRouter {
         }
     }
 
-    /** Tries each instance by name. One whose server is down has the fewest open calls, so it would be chosen again. */
-    private Optional<Taken> atRunningServer(Function<CallRequest, Taken> attempt) {
-        List<String> instances = new ArrayList<>(instances());
-        Collections.shuffle(instances);
-        for (String instance : instances) {
+    /** Returns whether an instance has declined a request that another may take. */
+    private static boolean isDeclined(CallException failure) {
+        return failure.code().equals(HttpPortExposure.UNREACHABLE)
+                || failure.code().equals(CallException.NOT_ALLOWED);
+    }
+
+    /**
+     * Tries each instance by name, since one that declines has the fewest open calls and would be chosen again. It waits for a busy
+     * instance only after it has tried all others.
+     */
+    private Optional<Taken> atWillingInstance(Function<CallRequest, Taken> attempt) {
+        Set<String> failed = new HashSet<>();
+        Set<String> busy = new HashSet<>();
+        while (true) {
+            List<String> load = List.copyOf(named.values());
+            List<String> left = new ArrayList<>(instances());
+            left.removeAll(failed);
+            if (left.isEmpty()) {
+                return Optional.empty();
+            }
+            Collections.shuffle(left);
+            String next = Collections.min(
+                    left,
+                    Comparator.<String, Boolean>comparing(busy::contains)
+                            .thenComparingInt(id -> Collections.frequency(load, id)));
             try {
-                return Optional.of(inFreeSlot(port.toAnyInstance().instance(instance), attempt));
+                return Optional.of(
+                        attempt.apply(port.toAnyInstance().instance(next).waitForWorker(busy.contains(next))));
             } catch (CallException e) {
-                if (e.ran() != CallException.Ran.NO && !e.code().equals(HttpPortExposure.UNREACHABLE)) {
+                if (e.ran() != CallException.Ran.NO && !isDeclined(e)) {
                     throw e;
+                }
+                if (!e.code().equals(CallException.BUSY) || !busy.add(next)) {
+                    failed.add(next);
                 }
             }
         }
-        return Optional.empty();
     }
 
     private List<String> instances() {
@@ -124,24 +167,44 @@ final class RequestRouter {
         }
     }
 
-    /** Bounds the wait for a slot. A time-out of the call would also end a long response. */
-    private void awaitSlot(OutgoingCall call) {
+    /** Ends the wait for a slot at a deadline, or when its instances have gone. A time-out of the call would also end a long response. */
+    private void awaitSlot(OutgoingCall call, CallRequest request, long deadline) {
         CountDownLatch readable = new CountDownLatch(1);
         call.whenReadable(readable::countDown);
         try {
-            while (!readable.await(slotLimit.toNanos(), TimeUnit.NANOSECONDS)) {
-                if (call.worker().isEmpty()) {
-                    call.cancel();
+            while (!readable.await(Math.min(slotLimit.toNanos(), CHECK_INTERVAL.toNanos()), TimeUnit.NANOSECONDS)) {
+                if (System.nanoTime() - deadline >= 0 && withdraw(call)) {
                     throw new HttpProblem(
                             504,
                             "no-slot",
                             "No instance had a free slot within " + slotLimit.toSeconds()
                                     + " s: send fewer requests, or start more instances.");
                 }
+                if (hasNoInstance(request) && withdraw(call)) {
+                    throw new CallException(CallException.NO_WORKER, "the instance has stopped");
+                }
             }
         } catch (InterruptedException e) {
             call.cancel();
             Thread.currentThread().interrupt();
         }
+    }
+
+    private boolean hasNoInstance(CallRequest request) {
+        try {
+            return instances().stream()
+                    .noneMatch(id -> request.instance().orElse(id).equals(id));
+        } catch (UnreachableException e) {
+            return false; // the listener's own outage says nothing about them
+        }
+    }
+
+    /** Cancels a call that still waits, and returns whether no instance can have got it. */
+    private static boolean withdraw(OutgoingCall call) {
+        if (call.worker().isPresent()) {
+            return false;
+        }
+        call.cancel();
+        return call.worker().isEmpty();
     }
 }
