@@ -18,11 +18,16 @@ import javax.net.ssl.SSLSocketFactory;
 final class ServerConnection implements AutoCloseable {
     private final Socket tcp;
     private final Socket socket;
+    private final InputStream input;
+    private final OutputStream output;
     private final BooleanSupplier hasWriteFailed;
 
-    private ServerConnection(Socket tcp, Socket socket, BooleanSupplier hasWriteFailed) {
+    private ServerConnection(
+            Socket tcp, Socket socket, InputStream input, OutputStream output, BooleanSupplier hasWriteFailed) {
         this.tcp = tcp;
         this.socket = socket;
+        this.input = input;
+        this.output = output;
         this.hasWriteFailed = hasWriteFailed;
     }
 
@@ -32,7 +37,8 @@ final class ServerConnection implements AutoCloseable {
             tcp.setTcpNoDelay(true);
             tcp.setKeepAlive(true);
             tcp.connect(address, (int) limit.toMillis());
-            return new ServerConnection(tcp, tcp, () -> false);
+            SocketStreams streams = new SocketStreams(tcp);
+            return new ServerConnection(tcp, tcp, streams.input, streams.output, () -> false);
         } catch (IOException | UnsupportedAddressTypeException e) {
             tcp.close();
             throw e instanceof IOException failure ? failure : new IOException("this host has no IPv6", e);
@@ -50,19 +56,20 @@ final class ServerConnection implements AutoCloseable {
             tcp.setSoTimeout((int) limit.toMillis());
             tls.startHandshake();
             tcp.setSoTimeout(0);
-            return new ServerConnection(tcp, tls, transport::hasWriteFailed);
+            return new ServerConnection(
+                    tcp, tls, tls.getInputStream(), tls.getOutputStream(), transport::hasWriteFailed);
         } catch (IOException | RuntimeException e) {
             close();
             throw e;
         }
     }
 
-    InputStream input() throws IOException {
-        return socket.getInputStream();
+    InputStream input() {
+        return input;
     }
 
-    OutputStream output() throws IOException {
-        return socket.getOutputStream();
+    OutputStream output() {
+        return output;
     }
 
     /** Returns false if further writes are of no use. Over TLS, a failed write does not throw. */

@@ -15,11 +15,13 @@ import java.net.SocketException;
 @SuppressWarnings("UnsynchronizedOverridesSynchronized") // the state is that of the delegate
 final class TlsTransport extends Socket {
     private final Socket tcp;
+    private final SocketStreams streams;
     private volatile boolean hasWriteFailed;
 
     TlsTransport(Socket tcp) {
         super(Proxy.NO_PROXY);
         this.tcp = tcp;
+        this.streams = new SocketStreams(tcp);
     }
 
     boolean hasWriteFailed() {
@@ -27,8 +29,7 @@ final class TlsTransport extends Socket {
     }
 
     @Override
-    public OutputStream getOutputStream() throws IOException {
-        OutputStream output = tcp.getOutputStream();
+    public OutputStream getOutputStream() {
         return new OutputStream() {
             @Override
             public void write(int value) {
@@ -38,7 +39,7 @@ final class TlsTransport extends Socket {
             @Override
             public void write(byte[] bytes, int offset, int length) {
                 try {
-                    output.write(bytes, offset, length);
+                    streams.output.write(bytes, offset, length);
                 } catch (IOException e) {
                     hasWriteFailed = true;
                 }
@@ -47,8 +48,8 @@ final class TlsTransport extends Socket {
     }
 
     @Override
-    public InputStream getInputStream() throws IOException {
-        return tcp.getInputStream();
+    public InputStream getInputStream() {
+        return streams.input;
     }
 
     @Override

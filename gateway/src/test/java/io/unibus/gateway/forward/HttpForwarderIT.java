@@ -215,26 +215,38 @@ final class HttpForwarderIT {
     @ValueSource(strings = {"http", "https"})
     void refusalArrivesAlthoughTheUploadFails(String scheme) throws Exception {
         listen(scheme);
-        CompletableFuture<Thread> uploader = new CompletableFuture<>();
-        begin(post(
-                new InputStream() {
-                    @Override
-                    public int read() {
-                        return 0;
-                    }
-
-                    @Override
-                    public int read(byte[] bytes, int offset, int length) {
-                        uploader.complete(Thread.currentThread());
-                        return length;
-                    }
-                },
-                ForwardRequest.UNKNOWN_LENGTH));
+        Thread uploader = beginEndlessUpload();
         say("HTTP/1.1 413 Large|Content-Length: 2||");
         assertThat(response().status()).isEqualTo(413);
         say("no");
         server.close();
-        uploader.get().join();
+        uploader.join();
+
+        assertThat(body()).isEqualTo("no");
+    }
+
+    @Test
+    void resetThatTheUploadMeetsIsNoEndOfTheBody() throws Exception {
+        Thread uploader = beginEndlessUpload();
+        say("HTTP/1.0 200 OK||half");
+        assertThat(response().status()).isEqualTo(200);
+        server.setSoLinger(true, 0);
+        server.close();
+        uploader.join();
+
+        assertThatIOException().isThrownBy(this::body).withMessageContaining("reset");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void bodyThatEndedBeforeTheResetIsWhole(String scheme) throws Exception {
+        listen(scheme);
+        Thread uploader = beginEndlessUpload();
+        say("HTTP/1.0 413 Large||no");
+        assertThat(response().status()).isEqualTo(413);
+        server.shutdownOutput();
+        server.close();
+        uploader.join();
 
         assertThat(body()).isEqualTo("no");
     }
@@ -410,6 +422,26 @@ final class HttpForwarderIT {
         while (!head.endsWith("||")) {
             head = (head + (char) input.readUnsignedByte()).replace("\r\n", "|");
         }
+    }
+
+    /** Returns the thread that sends the body. */
+    private Thread beginEndlessUpload() throws Exception {
+        CompletableFuture<Thread> uploader = new CompletableFuture<>();
+        begin(post(
+                new InputStream() {
+                    @Override
+                    public int read() {
+                        return 0;
+                    }
+
+                    @Override
+                    public int read(byte[] bytes, int offset, int length) {
+                        uploader.complete(Thread.currentThread());
+                        return length;
+                    }
+                },
+                ForwardRequest.UNKNOWN_LENGTH));
+        return uploader.get();
     }
 
     private void say(String script) throws IOException {

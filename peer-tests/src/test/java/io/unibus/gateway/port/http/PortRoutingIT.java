@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where a listener sends a request when some instances cannot take it. */
+/** The routing of a request that some instances cannot take. */
 @Tag("long")
 @SuppressWarnings("NullAway.Init") // set before all tests
 final class PortRoutingIT {
