@@ -24,7 +24,7 @@ public record Route(String method, String path, String operation, Body body, Lis
 
     private static final String ROOM = "/rooms/{room}";
     private static final String START = "from after ago_ms max_age_ms saved";
-    private static final String TARGET = "timeout_ms header workers idempotent wait instance";
+    private static final String TARGET = "timeout_ms header workers instance idempotent wait";
     private static final String OFFER = "description concurrency allow";
     private static final String JOB = "priority group time_limit_ms backoff_ms header";
 
