@@ -33,7 +33,7 @@ export interface IncomingCall extends AsyncIterable<Content> {
 export interface JsonCall extends IncomingCall {
   /** Reads all that the caller sends, up to 16 MiB, as one JSON value. Nothing checks that it is a `V`. */
   json<V = unknown>(): Promise<V>;
-  /** Ends the reply, while the handler goes on reading. Only a caller with `halfClose` sees that before the handler returns. */
+  /** Ends the reply, while the handler goes on reading. Only the caller of a `halfCloseCall` sees that before the handler returns. */
   finish(): Promise<void>;
   [Symbol.asyncIterator](): AsyncIterator<WithJson<Content>>;
 }

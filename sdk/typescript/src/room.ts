@@ -4,7 +4,7 @@ import type { JsonCallHandler, QueueJobHandler } from './incoming.js';
 import { type Change, type JobFields, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
 import type { WithJson } from './json.js';
 import type { ErrorListener, Service, Services } from './services.js';
-import { type HalfCloseCall, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';
+import { type Call, type HalfCloseCall, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';
 import type {
   Abortable,
   Body,
@@ -104,8 +104,13 @@ export class Room {
     return this.#open(service, encodeBody(body), options);
   }
 
-  /** Opens a call in which both sides talk. With `halfClose`, the worker may finish first. */
-  call(service: string, options?: CallOptions & { halfClose?: boolean | undefined }): Promise<HalfCloseCall> {
+  /** Opens a call in which both sides talk, and the worker may finish first. */
+  halfCloseCall(service: string, options?: CallOptions): Promise<HalfCloseCall> {
+    return this.#open(service, { twoWay: true, halfClose: true }, options).opened();
+  }
+
+  /** Opens a call in which both sides talk. */
+  call(service: string, options?: CallOptions): Promise<Call> {
     return this.#open(service, { twoWay: true }, options).opened();
   }
 

@@ -22,7 +22,7 @@ test('a worker reads on after its half-close', async () => {
     if ((await call.text()) !== 'small') throw new CallError('full', 'no space');
   });
   const store = async (text: string) => {
-    await using call = await caller.call('store', { halfClose: true });
+    await using call = await caller.halfCloseCall('store');
     assert.deepEqual(await texts(call), ['ready']);
     await call.finish(text);
     await call.ended();
