@@ -1,5 +1,7 @@
 package io.unibus.client.job;
 
+import java.io.InputStream;
+import java.nio.file.Path;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -30,7 +32,16 @@ public interface IncomingJob {
 
     MessageType type();
 
-    /** Returns a copy of the job's content. */
+    default JobContent content() {
+        return JobContent.of(type(), bytes());
+    }
+
+    /** Opens the job's content, which may be larger than the memory. The caller closes the stream. */
+    default InputStream stream() {
+        return content().stream();
+    }
+
+    /** Returns a copy of the job's content, as {@link JobContent#bytes} does. */
     byte[] bytes();
 
     /** Returns {@link #bytes} decoded as UTF-8; invalid bytes are replaced by U+FFFD. */
@@ -54,11 +65,17 @@ public interface IncomingJob {
     }
 
     /**
-     * Sets the result, which is stored when the handler returns. Without it the result is empty text.
+     * Sets the result, which is stored when the handler returns. Without it the result is empty text. In a queue, one of
+     * more than {@link JobRequest#MAX_BYTES} is uploaded before this method returns.
      *
-     * @throws CallException {@code too-large} when it has more than {@link JobRequest#MAX_BYTES}
+     * @throws CallException {@code too-large} when it has that size outside a queue
      */
     void reply(MessageType type, byte[] bytes);
+
+    /** Sets the result to the content of a local file, which may be deleted once this method has returned. */
+    default void replyFile(MessageType type, Path file) {
+        reply(type, JobContent.of(type, file).bytes());
+    }
 
     /** Returns the headers of the request, by their names in lower case. */
     default Map<String, String> headers() {

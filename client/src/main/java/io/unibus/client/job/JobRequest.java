@@ -1,5 +1,6 @@
 package io.unibus.client.job;
 
+import java.nio.file.Path;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  * }</pre>
  */
 public final class JobRequest {
-    /** The most bytes of a job's content, and of its result: 896 KiB. */
+    /** The most bytes of a job's content or result that a record holds: 896 KiB. A queue stores larger ones as files. */
     public static final int MAX_BYTES = JobRecord.MAX_CONTENT_BYTES;
 
     private static final Duration DEFAULT_LEASE = Duration.ofSeconds(60);
@@ -32,7 +33,7 @@ public final class JobRequest {
 
     /** The values of a request. They change only before the request that holds them is made. */
     private static final class Options {
-        CallPart body = new CallPart(MessageType.TEXT, new byte[0]);
+        JobContent body = JobContent.of(MessageType.TEXT, new byte[0]);
         Optional<String> key = Optional.empty();
         Duration lease = DEFAULT_LEASE;
         int attempts = DEFAULT_ATTEMPTS;
@@ -85,10 +86,19 @@ public final class JobRequest {
         return bytes(MessageType.TEXT, text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Sets the content to a copy of at most {@link #MAX_BYTES}. */
+    /** Sets the content to a copy. More than {@link #MAX_BYTES} need a queue. */
     public JobRequest bytes(MessageType type, byte[] bytes) {
-        return with(next ->
-                next.body = new CallPart(type, JobRecord.requireContent(bytes).clone()));
+        return content(JobContent.of(type, bytes.clone()));
+    }
+
+    /** Sets the content to that of a local file, which is read when the job is submitted. */
+    public JobRequest file(MessageType type, Path file) {
+        return content(JobContent.of(type, file));
+    }
+
+    /** Sets the content, for example to the result of another job. */
+    public JobRequest content(JobContent content) {
+        return with(next -> next.body = content);
     }
 
     /**
@@ -163,7 +173,12 @@ public final class JobRequest {
         return service;
     }
 
+    /** Returns the content in memory, as {@link JobContent#bytes} does. */
     public CallPart body() {
+        return new CallPart(options.body.type(), options.body.bytes());
+    }
+
+    public JobContent content() {
         return options.body;
     }
 

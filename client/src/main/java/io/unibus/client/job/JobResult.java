@@ -1,5 +1,7 @@
 package io.unibus.client.job;
 
+import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import io.unibus.client.call.CallPart;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
@@ -8,9 +10,13 @@ import io.unibus.protocol.frame.MessageType;
 public final class JobResult {
     private final Endpoint worker;
     private final int attempt;
-    private final CallPart body;
+    private final JobContent body;
 
     public JobResult(Endpoint worker, int attempt, CallPart body) {
+        this(worker, attempt, JobContent.of(body.type(), body.bytes()));
+    }
+
+    public JobResult(Endpoint worker, int attempt, JobContent body) {
         this.worker = worker;
         this.attempt = attempt;
         this.body = body;
@@ -30,14 +36,23 @@ public final class JobResult {
         return body.type();
     }
 
-    /** Returns a copy of its bytes. */
+    public JobContent content() {
+        return body;
+    }
+
+    /** Opens it, as {@link JobContent#stream} does. */
+    public InputStream stream() {
+        return body.stream();
+    }
+
+    /** Returns a copy of its bytes, as {@link JobContent#bytes} does. */
     public byte[] bytes() {
         return body.bytes();
     }
 
     /** Returns its bytes decoded as UTF-8; invalid bytes are replaced by U+FFFD. */
     public String text() {
-        return body.text();
+        return new String(bytes(), StandardCharsets.UTF_8);
     }
 
     /** Returns the worker, and never the content. */

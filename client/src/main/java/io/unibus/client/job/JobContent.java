@@ -1,0 +1,108 @@
+package io.unibus.client.job;
+
+import io.unibus.protocol.frame.MessageType;
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import io.unibus.client.CallException;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.nio.file.Files;
+import java.util.function.Supplier;
+/** The content of a job or of a result. In a queue, one of more than {@link JobRequest#MAX_BYTES} is stored as a file. Immutable. */
+public final class JobContent {
+
+    private final MessageType type;
+    private final long size;
+    private final Optional<String> fileId;
+    private final Supplier<InputStream> source;
+
+    private JobContent(MessageType type, long size, Optional<String> fileId, Supplier<InputStream> source) {
+        this.type = type;
+        this.size = size;
+        this.fileId = fileId;
+        this.source = source;
+    }
+
+    /** Returns a content in memory. The array is not copied. */
+    public static JobContent of(MessageType type, byte[] bytes) {
+        return new JobContent(type, bytes.length, Optional.empty(), () -> new ByteArrayInputStream(bytes));
+    }
+
+    /**
+     * Returns the content of a local file, which must stay unchanged until it is stored.
+     *
+     * @throws UncheckedIOException when it is no regular file
+     */
+    public static JobContent of(MessageType type, Path file) {
+        try {
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            if (!attributes.isRegularFile()) {
+                throw new IOException(file + " is no regular file");
+            }
+            return new JobContent(type, attributes.size(), Optional.empty(), () -> open(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the content of a stored file. The source opens it anew at each call. */
+    public static JobContent stored(MessageType type, long size, String fileId, Supplier<InputStream> source) {
+        return new JobContent(type, size, Optional.of(fileId), source);
+    }
+
+    private static InputStream open(Path file) {
+        try {
+            return Files.newInputStream(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public MessageType type() {
+        return type;
+    }
+
+    /** Returns its length in bytes. */
+    public long size() {
+        return size;
+    }
+
+    /** Returns the id of the stored file, if it has become one. */
+    public Optional<String> fileId() {
+        return fileId;
+    }
+
+    /** Opens it at its beginning. The caller closes the stream. A stored file can be read only while the client is open. */
+    public InputStream stream() {
+        return source.get();
+    }
+
+    /**
+     * Returns a copy of all its bytes.
+     *
+     * @throws CallException {@code too-large} when they would fill more than a quarter of the heap
+     */
+    public byte[] bytes() {
+        if (size > Math.min(Runtime.getRuntime().maxMemory() / 4, 1 << 30)) {
+            throw new CallException(CallException.TOO_LARGE, "the content has " + size + " bytes, too many for this program's memory: read it as a stream");
+        }
+        byte[] bytes = new byte[(int) size];
+        try (InputStream in = stream()) {
+            if (in.readNBytes(bytes, 0, bytes.length) < size || in.read() >= 0) {
+                throw new IOException("the content does not have its stated size of " + size + " bytes");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the size, and never the bytes. */
+    @Override
+    public String toString() {
+        return "JobContent[" + size + " bytes]";
+    }
+}
