@@ -1,0 +1,60 @@
+package io.unibus.protocol.internal.file;
+
+import io.unibus.protocol.JsonWriter;
+import java.time.Duration;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.JsonObject;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+/**
+ * The request for the space of a new file.
+ *
+ * @param size the bytes of all chunks together
+ * @param chunks their number; all but two are full
+ * @param keep how long the complete file stays; empty for a file that a queue holds
+ */
+public record FileReservation(long size, int chunks, Optional<Duration> keep) {
+    /** The plaintext in a full chunk. */
+    public static final int PLAIN_BYTES = 256 << 10;
+
+    /** The largest chunk: plaintext and a tag. */
+    public static final int CHUNK_BYTES = PLAIN_BYTES + 16;
+
+    public static final long MOST_BYTES = 65L << 30;
+    public static final Duration LONGEST_KEEP = Duration.ofDays(3650);
+    public static final String CHUNK_TYPE = "application/octet-stream";
+
+    /** @throws MalformedException when a value is out of range */
+    public FileReservation {
+        if (size < 0 || size > MOST_BYTES) {
+            throw new MalformedException("file", "a stored file has at most " + (MOST_BYTES >> 30) + " GiB");
+        }
+        if ((long) chunks * CHUNK_BYTES < size || chunks > size / PLAIN_BYTES + 2) {
+            throw new MalformedException("file", "the number of chunks does not fit the size");
+        }
+        if (keep.filter(time -> time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(LONGEST_KEEP) > 0).isPresent()) {
+            throw new MalformedException("file", "a file is kept for 1 second to " + LONGEST_KEEP.toDays() + " days");
+        }
+        keep = keep.map(time -> time.truncatedTo(ChronoUnit.MILLIS));
+    }
+
+    public boolean isHeld() {
+        return keep.isEmpty();
+    }
+
+    public void writeFields(JsonWriter json) {
+        json.field("size", size);
+        json.field("chunks", chunks);
+        json.field("held", isHeld());
+        keep.ifPresent(time -> json.field("keep_ms", time.toMillis()));
+    }
+
+    /** Reads its fields, and leaves any others to the caller. */
+    public static FileReservation fromJson(JsonObject json) {
+        Optional<Duration> keep = json.number("keep_ms").map(Duration::ofMillis);
+        if (json.bool("held").orElse(false) == keep.isPresent()) {
+            throw new MalformedException("file", "a file either has keep_ms or is held");
+        }
+        return new FileReservation(json.requiredLong("size"), ChunkRange.index(json, "chunks"), keep);
+    }
+}
