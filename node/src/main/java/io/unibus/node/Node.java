@@ -9,6 +9,7 @@ import io.unibus.node.audit.AuditLog;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.file.NodeFiles;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.node.host.DataDirectory;
@@ -116,12 +117,15 @@ public final class Node {
         cluster.ifPresent(ClusterKeeper::watch);
         RoomHistories histories = components.histories();
         shutdown.add("histories", STEP_LIMIT, histories::close);
+        NodeFiles files = components.files();
+        shutdown.add("files", STEP_LIMIT, files::close);
         HttpServer http = times.measure("routes", components::httpServer);
         shutdown.add("http", LONG_STEP_LIMIT, http::close);
         times.addJvmStart();
 
         await(busStarted);
         histories.start();
+        files.start();
         HistoryCensus census = components.historyCensus();
         shutdown.add("history census", STEP_LIMIT, census::close);
         census.start();

@@ -11,6 +11,7 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
+import io.unibus.node.file.NodeFiles;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.node.host.NodeInfo;
@@ -54,6 +55,8 @@ interface NodeComponent {
     Store store();
 
     RoomHistories histories();
+
+    NodeFiles files();
 
     HistoryCensus historyCensus();
 

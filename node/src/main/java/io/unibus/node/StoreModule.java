@@ -6,6 +6,10 @@ import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.StoreSize;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.file.FileCluster;
+import io.unibus.node.file.FileIndex;
+import io.unibus.node.file.FileStorage;
+import io.unibus.node.file.NodeFiles;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.storage.NodeStore;
@@ -19,9 +23,11 @@ import java.util.function.LongSupplier;
 import javax.inject.Named;
 import javax.inject.Singleton;
 
-/** Provides the store of the node, and the histories of rooms beside it. */
+/** Provides the store of the node, and the histories and files of rooms beside it. */
 @Module
 final class StoreModule {
+    private static final String DISK_SHARE = "disk share";
+
     private StoreModule() {}
 
     @Provides
@@ -44,6 +50,8 @@ final class StoreModule {
             Store store,
             @Named(BusModule.HISTORY) ConnectionSource account,
             Optional<ClusterKeeper> cluster,
+            FileIndex files,
+            @Named(DISK_SHARE) long diskShare,
             LongSupplier nanoTime,
             InstantSource clock) {
         return RoomHistories.over(
@@ -52,9 +60,35 @@ final class StoreModule {
                 store,
                 () -> cluster.map(ClusterKeeper::replicas).orElse(1),
                 () -> config.cluster().isEmpty() || cluster.orElseThrow().isLeading(),
-                Math.min(config.historyMaxBytes(), diskShare(config)),
+                () -> Math.min(
+                        config.historyMaxBytes(),
+                        Math.max(0, diskShare - files.usage().bytes())),
                 config.opTimeout(),
                 nanoTime,
+                clock);
+    }
+
+    @Provides
+    @Singleton
+    static NodeFiles files(
+            NodeConfig config,
+            Store store,
+            @Named(BusModule.HISTORY) ConnectionSource account,
+            Optional<ClusterKeeper> cluster,
+            FileIndex index,
+            RoomHistories histories,
+            @Named(DISK_SHARE) long diskShare,
+            LongSupplier nanoTime,
+            InstantSource clock) {
+        return new NodeFiles(
+                store,
+                new FileStorage(account, nanoTime, config.opTimeout()),
+                index,
+                config.fileLimits(),
+                () -> Math.max(0, diskShare - histories.budgetedBytes()),
+                cluster.filter(keeper -> config.cluster().isPresent())
+                        .map(keeper -> new FileCluster(keeper::replicas, keeper::isLeading, keeper::recordGate))
+                        .orElse(FileCluster.STANDALONE),
                 clock);
     }
 
@@ -65,10 +99,13 @@ final class StoreModule {
     }
 
     /**
-     * Returns the size that all histories may reach, whatever the operator has set: if they filled the store, the server would
+     * Returns the size that all histories and files may reach, whatever the operator has set: if they filled the store, the server would
      * refuse the writes of the control plane too.
      */
-    private static long diskShare(NodeConfig config) {
+    @Provides
+    @Singleton
+    @Named(DISK_SHARE)
+    static long diskShare(NodeConfig config) {
         return StoreSize.of(Optional.of(config.dataDir().resolve("jetstream"))).limit() / 4 * 3;
     }
 }

@@ -505,4 +505,7 @@ public sealed interface Rejection {
 
     /** A refusal that concerns an invitation. */
     record OfInvitation(RejectionCode type, String detail) implements Rejection {}
+
+    /** Returned for a request about a stored file. */
+    record OfFile(RejectionCode type, String detail) implements Rejection {}
 }

@@ -19,8 +19,11 @@ public record RecordKind(String name, int level) {
     /** The rooms that are queues, with their links and streams. */
     public static final RecordKind QUEUES = new RecordKind("queues", 3);
 
+    /** The streams of stored files, which older nodes neither serve nor back up. */
+    public static final RecordKind FILES = new RecordKind("files", 3);
+
     /** All kinds above the first level that this release reads. */
-    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES, QUEUES);
+    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES, QUEUES, FILES);
 
     /** Returns the record level of a node that reads the given kinds. */
     public static int levelOf(List<RecordKind> kinds) {

@@ -50,6 +50,7 @@ public record NodeConfig(
         Duration bootstrapTimeout,
         Duration maxStaleness,
         long historyMaxBytes,
+        FileLimits fileLimits,
         UserLimits userLimits,
         Optional<BackupConfig> backup,
         DebugMode natsDebug,

@@ -90,6 +90,9 @@ public final class NodeConfigLoader {
                 option(NodeOption.BOOTSTRAP_TIMEOUT, Duration.ofMinutes(2), NodeConfigLoader::duration),
                 option(NodeOption.AUTHZ_MAX_STALENESS, Duration.ofSeconds(2), NodeConfigLoader::durationOrZero),
                 option(NodeOption.HISTORY_MAX_BYTES, 10L << 30, ByteSize::parse),
+                new FileLimits(
+                        option(NodeOption.FILE_MAX_BYTES, 10L << 30, ByteSize::parse),
+                        limit(NodeOption.USER_MAX_FILE_BYTES, ByteSize::parse)),
                 userLimits(),
                 backup(),
                 debugMode(),

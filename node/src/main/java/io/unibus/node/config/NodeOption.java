@@ -81,8 +81,13 @@ public enum NodeOption {
             "10G",
             "Maximum total size of the histories of all rooms, such as 500M or 10G; a room that would exceed it is"
                     + " refused."),
+    FILE_MAX_BYTES(
+            "SIZE",
+            "10G",
+            "Maximum total size of the stored files of all rooms; a file that would exceed it is refused."),
     USER_MAX_ROOMS("N", "unlimited", "Most rooms of a user who is no admin."),
     USER_MAX_HISTORY_BYTES("SIZE", "unlimited", "Maximum total size of the histories of such a user's rooms."),
+    USER_MAX_FILE_BYTES("SIZE", "unlimited", "Maximum total size of the files that such a user has stored."),
     USER_MAX_CHANGES("N", "unlimited", "Most new rooms, invitations and rekeys of such a user in a minute."),
     BACKUP_DIR("DIR", "none", "Directory for regular, verified snapshots."),
     BACKUP_EVERY("TIME", "6h", "Time between them, such as 30m or 1d."),

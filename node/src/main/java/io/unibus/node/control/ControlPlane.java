@@ -449,7 +449,7 @@ public final class ControlPlane {
     }
 
     /** Returns a room if the caller is a member of it. */
-    private Outcome<RoomState> findAsMember(AdmittedCaller caller, RoomId id) {
+    public Outcome<RoomState> findAsMember(AdmittedCaller caller, RoomId id) {
         return find(id).flatMap(state -> state.member(caller.endpoint()).isPresent()
                 ? Outcome.done(state)
                 : Outcome.refused(new Rejection.RoomNotFound(id)));

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -26,14 +27,14 @@ final class HistoryBudget {
 
     private final Store store;
     private final IntSupplier replicas;
-    private final long mostBytes;
+    private final LongSupplier mostBytes;
     private final ReentrantLock creating = new ReentrantLock(true);
 
     /**
      * @param replicas the present number of replicas of each history
      * @param mostBytes the limit for the sum of the {@code max_bytes} of all rooms
      */
-    HistoryBudget(Store store, IntSupplier replicas, long mostBytes) {
+    HistoryBudget(Store store, IntSupplier replicas, LongSupplier mostBytes) {
         this.store = store;
         this.replicas = replicas;
         this.mostBytes = mostBytes;
@@ -71,13 +72,11 @@ final class HistoryBudget {
 
     /** Returns why a room with this history is refused; empty if it fits into the budget. */
     private Optional<Rejection> findRejection(RoomPolicy wanted) {
-        long used = store.roomsWithHistory().stream()
-                .map(Room::policy)
-                .mapToLong(this::size)
-                .sum();
-        return used + size(wanted) <= mostBytes
+        long used = used();
+        long most = mostBytes.getAsLong();
+        return used + size(wanted) <= most
                 ? Optional.empty()
-                : Optional.of(new Rejection.HistoryFull(used, size(wanted), mostBytes));
+                : Optional.of(new Rejection.HistoryFull(used, size(wanted), most));
     }
 
     /** Returns the size that a room counts as; zero without a history. A queue counts with all that both its streams can hold. */
@@ -86,5 +85,12 @@ final class HistoryBudget {
                 .map(limits -> policy.isQueue() ? QueueAllowance.of(limits).totalBytes() : limits.maxBytes())
                 .map(bytes -> replicas.getAsInt() == 1 ? bytes : Math.max(bytes, LEAST_IN_CLUSTER))
                 .orElse(0L);
+    }
+
+    long used() {
+        return store.roomsWithHistory().stream()
+                .map(Room::policy)
+                .mapToLong(this::size)
+                .sum();
     }
 }

@@ -6,6 +6,7 @@ import io.unibus.node.history.stream.HistoryPage;
 import io.unibus.node.history.stream.HistoryReader;
 import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.JetStreamHistory;
 import io.unibus.node.history.stream.RecordVisibility;
 import io.unibus.protocol.Endpoint;
@@ -48,7 +49,7 @@ public final class RoomHistories implements AutoCloseable {
             Supplier<HistorySubjects> subjects,
             IntSupplier replicas,
             BooleanSupplier leads,
-            long mostBytes,
+            LongSupplier mostBytes,
             Duration opTimeout,
             LongSupplier nanoTime,
             InstantSource clock) {
@@ -75,7 +76,7 @@ public final class RoomHistories implements AutoCloseable {
             Store store,
             IntSupplier replicas,
             BooleanSupplier leads,
-            long mostBytes,
+            LongSupplier mostBytes,
             Duration opTimeout,
             LongSupplier nanoTime,
             InstantSource clock) {
@@ -98,6 +99,11 @@ public final class RoomHistories implements AutoCloseable {
         return policy.history()
                 .map(history -> budget.createWithin(policy, opTimeout, creation))
                 .orElseGet(creation);
+    }
+
+    /** Returns how much of the budget all rooms take. */
+    public long budgetedBytes() {
+        return budget.used();
     }
 
     /** Returns how much of the budget a room with this policy takes; zero without a history. */

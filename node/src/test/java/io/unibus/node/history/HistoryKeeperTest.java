@@ -192,19 +192,19 @@ final class HistoryKeeperTest {
 
     @Test
     void historiesBeyondTheBudgetAreRefused() {
-        HistoryBudget budget = new HistoryBudget(store, () -> 1, 3L << 20);
+        HistoryBudget budget = new HistoryBudget(store, () -> 1, () -> 3L << 20);
         HistoryPolicy two = new HistoryPolicy(Duration.ofHours(1), 2L << 20);
         assertThat(create(budget, "a", two)).isInstanceOf(Outcome.Done.class);
         assertThat(create(budget, "b", two))
                 .isEqualTo(Outcome.refused(new Rejection.HistoryFull(2L << 20, 2L << 20, 3L << 20)));
-        assertThat(create(new HistoryBudget(store, () -> 3, 31L << 20), "b", MEBIBYTE))
+        assertThat(create(new HistoryBudget(store, () -> 3, () -> 31L << 20), "b", MEBIBYTE))
                 .isEqualTo(Outcome.refused(new Rejection.HistoryFull(16L << 20, 16L << 20, 31L << 20)));
         assertThat(create(budget, "b", MEBIBYTE)).isInstanceOf(Outcome.Done.class);
     }
 
     @Test
     void creationWaitsForTheOneThatMayUseUpTheBudget() {
-        HistoryBudget budget = new HistoryBudget(store, () -> 1, 1L << 20);
+        HistoryBudget budget = new HistoryBudget(store, () -> 1, () -> 1L << 20);
         Supplier<Outcome<Room>> second = () -> budget.createWithin(
                 RoomPolicy.DEFAULT.withHistory(MEBIBYTE),
                 Duration.ofMillis(1),

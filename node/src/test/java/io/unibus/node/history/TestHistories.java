@@ -20,7 +20,7 @@ public final class TestHistories {
                 () -> HistorySubjects.ONE_WAY,
                 () -> 1,
                 () -> true,
-                1L << 40,
+                () -> 1L << 40,
                 Duration.ofSeconds(2),
                 System::nanoTime,
                 InstantSource.system());

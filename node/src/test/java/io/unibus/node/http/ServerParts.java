@@ -10,6 +10,7 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.config.BearerToken;
 import io.unibus.node.config.BusAuth;
+import io.unibus.node.config.FileLimits;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.config.TlsConfig;
@@ -18,6 +19,10 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.InvitationControl;
 import io.unibus.node.control.InvitationRedeemer;
+import io.unibus.node.file.FileCluster;
+import io.unibus.node.file.FileIndex;
+import io.unibus.node.file.FileStorage;
+import io.unibus.node.file.NodeFiles;
 import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.health.StopCheck;
@@ -48,6 +53,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.slf4j.event.Level;
 
 /** Assembles the HTTP interface over a given store, as the node does. */
@@ -91,6 +97,7 @@ public final class ServerParts {
                 Duration.ofMinutes(2),
                 Duration.ofSeconds(2),
                 10L << 30,
+                new FileLimits(10L << 30, OptionalLong.empty()),
                 UserLimits.NONE,
                 Optional.empty(),
                 DebugMode.OFF,
@@ -117,6 +124,15 @@ public final class ServerParts {
                 () -> RecordGate.standalone(RecordKind.KNOWN));
         NodeTls tls = new NodeTls(config, clock);
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
+        FileStorage fileStorage = new FileStorage(bus.child()::historyConnection, System::nanoTime, config.opTimeout());
+        NodeFiles files = new NodeFiles(
+                store,
+                fileStorage,
+                new FileIndex(System::nanoTime),
+                config.fileLimits(),
+                () -> Long.MAX_VALUE,
+                FileCluster.STANDALONE,
+                clock);
         HistoryCensus census = new HistoryCensus(config, bus, Optional.empty(), clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         this.metrics =
@@ -138,6 +154,7 @@ public final class ServerParts {
                         new PeerOverview(bus, Optional.empty(), index, System::nanoTime),
                         new StoreOverview(store, index, usage),
                         usage),
+                files,
                 new OperatorRoutes(
                         config,
                         info,

@@ -1,14 +1,9 @@
 package io.unibus.node.history.queue;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueStream;
-import io.unibus.protocol.MalformedException;
-import io.unibus.protocol.internal.queue.ManifestHead;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.LongStream;
 
 /** The positions that the checkpoints of one cut pin. A frame up to the cut that it does not pin is never pinned again. Immutable. */
@@ -24,31 +19,21 @@ public final class PinSet {
     /** Reads the union of the pins of the newest checkpoints. */
     public static PinSet ofNewest(QueueCatalog catalog, QueueStream stream) {
         PinSet union = new PinSet(catalog.newest());
-        Set<String> digests = new HashSet<>();
-        for (QueueCatalog.Checkpoint checkpoint : catalog.at(catalog.newest())) {
-            if (digests.add(checkpoint.name().digest())) {
-                union = union.with(checkpoint, stream);
-            }
+        for (StoredManifest manifest : StoredManifest.newest(catalog, stream)) {
+            union = union.with(manifest);
         }
         return union;
     }
 
-    private PinSet with(QueueCatalog.Checkpoint checkpoint, QueueStream stream) {
+    private PinSet with(StoredManifest manifest) {
         LongStream.Builder added = LongStream.builder();
-        try {
-            ManifestHead head =
-                    ManifestHead.read(new UploadInput(stream, checkpoint.upload()), Integer.MAX_VALUE, pin -> {
-                        if (!contains(pin)) {
-                            added.add(pin);
-                        }
-                    });
-            if (!head.digest().equals(checkpoint.name().digest())) {
-                throw new MalformedException("checkpoint", "the manifest has another digest");
-            }
-        } catch (MalformedException e) {
-            throw new HistoryUnavailableException(
-                    "the checkpoint at position " + cut + " was dropped or is damaged: " + e.getMessage());
-        }
+        manifest.read(
+                pin -> {
+                    if (!contains(pin)) {
+                        added.add(pin);
+                    }
+                },
+                file -> {});
         long[] all = LongStream.concat(Arrays.stream(ascending), added.build()).toArray();
         Arrays.sort(all);
         return new PinSet(cut, all);

@@ -130,6 +130,20 @@ public final class JetStreamHistory implements HistoryStreams {
         return new JetStreamQueue(requests, room, limit);
     }
 
+    /** Creates a stream of no room as {@link #create} does. */
+    public Creation createKeyed(String name, int replicas, Duration limit) {
+        return add(limit, management -> KeyedStream.configuration(name, prefixOf(name), replicas));
+    }
+
+    /** Returns a stream of {@link #createKeyed}, without a request. */
+    public KeyedStream keyed(String name, Supplier<Duration> limit) {
+        return new KeyedStream(requests, name, prefixOf(name), limit);
+    }
+
+    private static String prefixOf(String name) {
+        return "_" + name + ".";
+    }
+
     private Creation add(Duration limit, StreamRequests.Request<StreamConfiguration> stream) {
         return requests.retry(limit, management -> {
             try {

@@ -1,206 +1,64 @@
 package io.unibus.node.history.stream;
 
-import io.nats.client.Message;
-import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
-import io.nats.client.impl.Headers;
-import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
-import io.nats.client.support.Status;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The streams of one queue in JetStream. Peers cannot reach the subjects of the second one.
- *
- * <p>A leader that was cut off still answers reads for many seconds. So a confirmed read first writes a barrier, and takes only the
- * answer of a replica that has it.
- */
+/** The streams of one queue in JetStream. */
 final class JetStreamQueue implements QueueStream {
-    private static final int END_OF_BATCH = 204;
-    private static final int NOT_FOUND = 404;
-    /** Wrong last sequence, and another write of the subject under way. */
-    private static final Set<Integer> CONFLICTS = Set.of(10071, 10164);
-
-    private static final int PUTS_AT_ONCE = 128;
-    /** Purges wait in one queue with all other requests to JetStream, also those of the control plane. */
-    private static final int PURGES_AT_ONCE = 8;
-
-    private final StreamRequests requests;
+    private final KeyedStream values;
     private final String log;
     private final String name;
-    private final String prefix;
-    private final Supplier<Duration> limit;
 
     /** @param limit returns the time limit for the next operation */
     JetStreamQueue(StreamRequests requests, RoomId room, Supplier<Duration> limit) {
-        this.requests = requests;
         this.log = BusSubjects.historyStream(room);
         this.name = StreamNames.ofQueue(room);
-        this.prefix = prefixOf(room);
-        this.limit = limit;
+        this.values = new KeyedStream(requests, name, prefixOf(room), limit);
     }
 
     private static String prefixOf(RoomId room) {
         return "_Q." + room.value() + ".";
     }
 
-    /** Returns the configuration of the second stream. It has no limit, which could block its catalog. The nodes limit what they write. */
+    /** Returns the configuration of the second stream. */
     static StreamConfiguration configuration(RoomId room, int replicas) {
-        return StreamConfiguration.builder()
-                .name(StreamNames.ofQueue(room))
-                .subjects(prefixOf(room) + ">")
-                .storageType(StorageType.File)
-                .maxMessagesPerSubject(1)
-                .allowDirect(true)
-                .replicas(replicas)
-                .build();
+        return KeyedStream.configuration(StreamNames.ofQueue(room), prefixOf(room), replicas);
     }
 
     @Override
     public Optional<Map<String, HistoryRecord>> get(List<String> keys, Freshness freshness) {
-        long barrier = freshness == Freshness.CONFIRMED ? writeBarrier() : 0;
-        byte[] request = JsonWriter.object(json -> {
-            Stream<String> extra = barrier == 0 ? Stream.of() : Stream.of(QueueKeys.BARRIER);
-            json.strings(
-                    "multi_last",
-                    Stream.concat(keys.stream(), extra).map(prefix::concat).toList());
-            json.field("max_bytes", PAGE_BYTES);
-        });
-        return exchange(replies -> {
-            replies.send(0, "$JS.API.DIRECT.GET." + name, null, request);
-            Optional<Map<String, HistoryRecord>> values = collect(replies);
-            if (barrier > 0 && values.isPresent()) {
-                HistoryRecord seen = values.get().remove(QueueKeys.BARRIER);
-                if (seen == null || seen.sequence() < barrier) {
-                    throw new IOException("the replica of " + name + " lags");
-                }
-            }
-            return values;
-        });
-    }
-
-    /** Returns the sequence of a new barrier; 0 for a server without a cluster, which needs none. */
-    private long writeBarrier() {
-        boolean isAlone = requests.retry(
-                limit.get(),
-                (connection, attempt) -> Objects.toString(
-                                connection.getServerInfo().getCluster(), "")
-                        .isEmpty());
-        return isAlone
-                ? 0
-                : JsonValueUtils.readLong(ask(prefix + QueueKeys.BARRIER, new byte[0]), "seq", Long.MAX_VALUE);
-    }
-
-    /** Receives a batch. Each value names the one before it and counts those after it, so a lost one is never taken for absent. */
-    private Optional<Map<String, HistoryRecord>> collect(StreamReplies replies)
-            throws IOException, InterruptedException {
-        Map<String, HistoryRecord> values = new HashMap<>();
-        long previous = 0;
-        boolean isWhole = false;
-        Message reply = replies.next();
-        for (; !reply.isStatusMessage(); reply = replies.next()) {
-            HistoryRecord record =
-                    DirectGets.record(reply).orElseThrow(() -> new IOException("a value has no sequence"));
-            if (!header(reply, "Nats-Last-Sequence").equals(String.valueOf(previous))) {
-                throw new IOException("a value of " + name + " was lost on its way");
-            }
-            values.put(header(reply, "Nats-Subject").substring(prefix.length()), record);
-            previous = record.sequence();
-            isWhole = header(reply, "Nats-Num-Pending").equals("0");
-        }
-        Status end = reply.getStatus();
-        if (isWhole || (end.getCode() == NOT_FOUND && end.getMessage().equals("No Results"))) {
-            return Optional.of(values);
-        }
-        long bytes =
-                values.values().stream().mapToLong(value -> value.data().length).sum();
-        if (end.getCode() == END_OF_BATCH && bytes > PAGE_BYTES / 2) {
-            return Optional.empty();
-        }
-        throw new IOException(name + " cannot be read: " + end.getMessage());
-    }
-
-    private static String header(Message reply, String name) throws IOException {
-        return Optional.ofNullable(reply.getHeaders())
-                .map(headers -> headers.getLast(name))
-                .orElseThrow(() -> new IOException("a value lacks " + name));
+        return values.get(keys, freshness);
     }
 
     @Override
-    public void put(Map<String, byte[]> values) {
-        askAll(
-                values.entrySet().stream()
-                        .map(value -> Map.entry(prefix + value.getKey(), value.getValue()))
-                        .toList(),
-                PUTS_AT_ONCE);
+    public void put(Map<String, byte[]> entries) {
+        values.put(entries);
     }
 
     @Override
     public boolean replace(long revision, QueueCatalog catalog) {
-        return exchange(replies -> {
-            Headers condition = new Headers().put("Nats-Expected-Last-Subject-Sequence", String.valueOf(revision));
-            replies.send(0, prefix + QueueKeys.CATALOG, condition, catalog.encode());
-            JsonValue answer = parse(replies.next());
-            if (CONFLICTS.contains(
-                    JsonValueUtils.readInteger(JsonValueUtils.readObject(answer, "error"), "err_code", 0))) {
-                return false;
-            }
-            requireSuccess(answer);
-            return true;
-        });
+        return values.replace(QueueKeys.CATALOG, revision, catalog.encode());
     }
 
     @Override
     public long list(String filter, Consumer<String> keys) {
-        for (long offset = 0; ; ) {
-            JsonValue page = listPage(filter, offset);
-            JsonValue state = JsonValueUtils.readObject(page, "state");
-            Set<String> subjects =
-                    JsonValueUtils.readObject(state, "subjects").map.keySet();
-            subjects.forEach(subject -> keys.accept(subject.substring(prefix.length())));
-            offset += subjects.size();
-            if (subjects.isEmpty() || offset >= JsonValueUtils.readLong(page, "total", 0)) {
-                return JsonValueUtils.readLong(state, "last_seq", 0);
-            }
-        }
-    }
-
-    private JsonValue listPage(String filter, long offset) {
-        return ask("$JS.API.STREAM.INFO." + name, JsonWriter.object(json -> {
-            json.field("subjects_filter", prefix + filter);
-            json.field("offset", offset);
-        }));
+        return values.list(filter, keys);
     }
 
     @Override
     public void purge(Collection<String> filters, long through) {
-        askAll(
-                filters.stream()
-                        .map(filter -> Map.entry("$JS.API.STREAM.PURGE." + name, JsonWriter.object(json -> {
-                            json.field("filter", prefix + filter);
-                            json.field("seq", through + 1);
-                        })))
-                        .toList(),
-                PURGES_AT_ONCE);
+        values.purge(filters, through);
     }
 
     @Override
@@ -221,65 +79,12 @@ final class JetStreamQueue implements QueueStream {
     @Override
     public void purgeLog(long through) {
         if (through > 0) { // the server takes the sequence 1 for "all"
-            var unused = ask("$JS.API.STREAM.PURGE." + log, JsonWriter.object(json -> json.field("seq", through + 1)));
+            var unused = values.ask(
+                    "$JS.API.STREAM.PURGE." + log, JsonWriter.object(json -> json.field("seq", through + 1)));
         }
     }
 
     private JsonValue stateOf(String stream) {
-        return JsonValueUtils.readObject(ask("$JS.API.STREAM.INFO." + stream, new byte[0]), "state");
-    }
-
-    private JsonValue ask(String subject, byte[] body) {
-        return exchange(replies -> {
-            replies.send(0, subject, null, body);
-            JsonValue answer = parse(replies.next());
-            requireSuccess(answer);
-            return answer;
-        });
-    }
-
-    /** Sends bodies to their subjects, some at a time. A further attempt repeats only those that were not confirmed. */
-    private void askAll(List<Map.Entry<String, byte[]>> all, int atOnce) {
-        for (int from = 0; from < all.size(); from += atOnce) {
-            Set<Integer> open = IntStream.range(from, Math.min(all.size(), from + atOnce))
-                    .boxed()
-                    .collect(Collectors.toCollection(TreeSet::new));
-            var unused = exchange(replies -> {
-                open.forEach(index -> replies.send(
-                        index, all.get(index).getKey(), null, all.get(index).getValue()));
-                while (!open.isEmpty()) {
-                    Message reply = replies.next();
-                    requireSuccess(parse(reply));
-                    open.remove(replies.requestOf(reply));
-                }
-                return open;
-            });
-        }
-    }
-
-    private interface Exchange<T> {
-        T run(StreamReplies replies) throws IOException, InterruptedException;
-    }
-
-    private <T> T exchange(Exchange<T> exchange) {
-        return requests.retryPatiently(limit.get(), (connection, attempt) -> {
-            try (StreamReplies replies = new StreamReplies(connection, attempt)) {
-                return exchange.run(replies);
-            }
-        });
-    }
-
-    private JsonValue parse(Message reply) throws IOException {
-        if (reply.isStatusMessage()) {
-            throw new IOException(name + " is missing or has no leader");
-        }
-        return JsonParser.parse(reply.getData());
-    }
-
-    private static void requireSuccess(JsonValue answer) throws IOException {
-        @Nullable JsonValue error = JsonValueUtils.readValue(answer, "error");
-        if (error != null) {
-            throw new IOException(JsonValueUtils.readString(error, "description", error.toString()));
-        }
+        return JsonValueUtils.readObject(values.ask("$JS.API.STREAM.INFO." + stream, new byte[0]), "state");
     }
 }

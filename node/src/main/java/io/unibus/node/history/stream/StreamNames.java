@@ -6,8 +6,12 @@ import io.unibus.protocol.RoomId;
 import java.util.List;
 import java.util.Optional;
 
-/** The names of the streams of rooms: one for a history, and a second one for a queue. */
+/** The names of streams: one for a history, a second one for a queue, and two for the files of all rooms. */
 public final class StreamNames {
+    public static final String FILE_RECORDS = "FILES";
+    public static final String FILE_CHUNKS = "FILE_CHUNKS";
+    public static final List<String> OF_FILES = List.of(FILE_CHUNKS, FILE_RECORDS);
+
     private static final String QUEUE_PREFIX = "QUEUE_";
 
     private StreamNames() {}

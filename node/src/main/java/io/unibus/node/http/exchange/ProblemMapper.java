@@ -1,5 +1,6 @@
 package io.unibus.node.http.exchange;
 
+import io.unibus.node.file.FilesUnavailableException;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
@@ -106,6 +107,10 @@ public final class ProblemMapper {
         if (fault instanceof HistoryUnavailableException unavailable) {
             log.warn("{} was refused: {}", request, unavailable.getMessage());
             return Problem.of(503, "history-unavailable", HISTORY_UNAVAILABLE);
+        }
+        if (fault instanceof FilesUnavailableException unavailable) {
+            log.warn("{} was refused: {}", request, unavailable.getMessage());
+            return Problem.of(503, "files-unavailable", unavailable.detail());
         }
         if (fault instanceof OutcomeUnknownException unknown) {
             log.warn("{} has an unknown outcome: {}", request, unknown.getMessage());

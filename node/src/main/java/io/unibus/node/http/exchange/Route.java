@@ -6,7 +6,7 @@ import io.unibus.node.control.AdmittedCaller;
  * A route of the HTTP interface.
  *
  * @param template a path with {@code {room}}, {@code {endpoint}}, {@code {invitation}}, {@code {node}},
- *     {@code {file}} or {@code {checkpoint}}
+ *     {@code {file}}, {@code {id}}, {@code {chunk}} or {@code {checkpoint}}
  * @param access who may call the route; the control plane decides what a user may see
  */
 public record Route(String method, String template, Access access, Execution execution, Handler handler) {

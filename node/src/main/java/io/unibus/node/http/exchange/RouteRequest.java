@@ -10,6 +10,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RemoveMemberRequest;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.SignedRequest;
+import io.unibus.protocol.internal.file.FileId;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.protocol.invitation.InvitationId;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** A request with its path parameters, query and complete body. Values are validated when they are read. */
 public final class RouteRequest {
     private static final List<String> PROXY_FIELDS = List.of("Forwarded", "X-Forwarded-For", "Via");
+    private static final Pattern CHUNK = Pattern.compile("[0-9]{1,9}");
     private static final Pattern POSITION = Pattern.compile("[0-9]{1,18}");
 
     private final HttpServerExchange exchange;
@@ -56,6 +58,18 @@ public final class RouteRequest {
 
     public String file() {
         return pathParameter("file");
+    }
+
+    public FileId fileId() {
+        return new FileId(pathParameter("id"));
+    }
+
+    public int chunk() {
+        String text = pathParameter("chunk");
+        if (!CHUNK.matcher(text).matches()) {
+            throw new MalformedException("file", "a chunk is named by its index, 0 or more");
+        }
+        return Integer.parseInt(text);
     }
 
     public Optional<Epoch> epoch() {

@@ -6,6 +6,7 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.InvitationControl;
 import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.node.control.Joiner;
+import io.unibus.node.file.NodeFiles;
 import io.unibus.node.health.StopVerdict;
 import io.unibus.node.http.auth.CallerAuthenticator;
 import io.unibus.node.http.bus.BusUpgrade;
@@ -69,6 +70,7 @@ public final class ApiRoutes {
     private final InvitationRedeemer redeemer;
     private final HistoryRoute histories;
     private final QueueRoutes queues;
+    private final FileRoutes files;
     private final ListAnswers lists = new ListAnswers();
     private final CallerAuthenticator callers;
     private final RecentRoutes recent;
@@ -85,6 +87,7 @@ public final class ApiRoutes {
             RecentRoutes recent,
             NodeDirectory nodes,
             OverviewRoutes overview,
+            NodeFiles files,
             OperatorRoutes operations) {
         this.nodes = nodes;
         this.overview = overview;
@@ -94,6 +97,7 @@ public final class ApiRoutes {
         this.redeemer = redeemer;
         this.histories = new HistoryRoute(control);
         this.queues = new QueueRoutes(control);
+        this.files = new FileRoutes(control, files);
         this.callers = callers;
         this.operations = operations;
     }
@@ -150,6 +154,14 @@ public final class ApiRoutes {
                 user("POST", "/rooms/{room}/checkpoints", queues::upload),
                 user("GET", "/rooms/{room}/checkpoints/{checkpoint}", queues::read),
                 user("GET", "/rooms/{room}/frames", queues::frames),
+                user("GET", "/rooms/{room}/files", files::list),
+                user("PUT", "/rooms/{room}/files/{id}", files::reserve),
+                user("GET", "/rooms/{room}/files/{id}", files::status),
+                user("DELETE", "/rooms/{room}/files/{id}", files::delete),
+                user("PUT", "/rooms/{room}/files/{id}/chunks/{chunk}", files::write),
+                user("GET", "/rooms/{room}/files/{id}/chunks/{chunk}", files::read),
+                user("POST", "/rooms/{room}/files/{id}/complete", files::complete),
+                user("POST", "/rooms/{room}/files/{id}/attach", files::attach),
                 user(
                         "GET",
                         "/rooms/{room}/keys/{endpoint}",

@@ -36,9 +36,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A queue of the smallest size, whose frames and checkpoints are made up: a node reads neither. */
-final class TestQueue {
-    static final Duration LIMIT = Duration.ofSeconds(30);
-    static final HistoryPolicy POLICY = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
+public final class TestQueue {
+    public static final Duration LIMIT = Duration.ofSeconds(30);
+    public static final HistoryPolicy POLICY = new HistoryPolicy(Duration.ofHours(1), HistoryPolicy.LEAST_BYTES);
 
     final RoomId room;
     final HistoryStreams streams;
@@ -46,27 +46,27 @@ final class TestQueue {
     private final ConnectionSource account;
     private final List<Integer> lengths = new CopyOnWriteArrayList<>();
 
-    TestQueue(ConnectionSource account, RoomId room) {
+    public TestQueue(ConnectionSource account, RoomId room) {
         this.account = account;
         this.room = room;
         this.streams = new JetStreamHistory(account, () -> HistorySubjects.ONE_WAY, System::nanoTime);
         this.stream = streams.queue(room, () -> LIMIT);
     }
 
-    static HistoryAccount logIn(TestNode node, Path dataDir) {
+    public static HistoryAccount logIn(TestNode node, Path dataDir) {
         try (ControlAccount login =
                 ControlAccount.logIn(node.bus(), dataDir.resolve("cluster.key"), Optional.empty())) {
             return HistoryAccount.beside(login);
         }
     }
 
-    static byte[] bytes(long seed, int length) {
+    public static byte[] bytes(long seed, int length) {
         byte[] bytes = new byte[length];
         new Random(seed).nextBytes(bytes);
         return bytes;
     }
 
-    static void await(String what, BooleanSupplier condition) {
+    public static void await(String what, BooleanSupplier condition) {
         long deadline = System.nanoTime() + LIMIT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(deadline - System.nanoTime())
@@ -81,7 +81,7 @@ final class TestQueue {
     }
 
     /** Appends frames, which must fit, and returns the last position. */
-    long append(int count, int length) {
+    public long append(int count, int length) {
         long before = lengths.size();
         lengths.addAll(Collections.nCopies(count, length));
         for (long position = before + 1; position <= lengths.size(); position++) {
@@ -91,7 +91,7 @@ final class TestQueue {
         return lengths.size();
     }
 
-    CheckpointManifest manifest(long position, List<Long> pins) {
+    public CheckpointManifest manifest(long position, List<Long> pins) {
         return new CheckpointManifest(
                 position, HexFormat.of().formatHex(Sha256Digest.of(frame(position))), "00".repeat(32), pins, List.of());
     }
@@ -113,7 +113,7 @@ final class TestQueue {
                 .toList();
     }
 
-    QueueStorage over(TestNode node, Identity member) {
+    public QueueStorage over(TestNode node, Identity member) {
         Optional<RequestSigner> signer = Optional.of(new RequestSigner(member));
         return new HttpQueueStorage(
                 new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), LIMIT, LIMIT)), room);

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** The summary of an encoded {@link CheckpointManifest}, without its pins, of which there can be millions. */
@@ -23,6 +24,11 @@ public record ManifestHead(long position, String frameDigest, String digest) {
      * @throws MalformedException when the bytes are no manifest
      */
     public static ManifestHead read(InputStream encoded, long mostItems, LongConsumer pins) {
+        return read(encoded, mostItems, pins, file -> {});
+    }
+
+    /** Reads a manifest, and also passes on the id of each file. */
+    public static ManifestHead read(InputStream encoded, long mostItems, LongConsumer pins, Consumer<String> files) {
         MessageDigest digest = Sha256Digest.create();
         DataInputStream in = new DataInputStream(new DigestInputStream(encoded, digest));
         try {
@@ -41,6 +47,7 @@ public record ManifestHead(long position, String frameDigest, String digest) {
             for (int left = count(in, mostItems); left > 0; left--) {
                 String file = hex(in, FILE_ID_BYTES);
                 require(file.compareTo(lastFile) > 0, "has files that do not ascend");
+                files.accept(file);
                 lastFile = file;
             }
             return new ManifestHead(position, frameDigest, HexFormat.of().formatHex(digest.digest()));

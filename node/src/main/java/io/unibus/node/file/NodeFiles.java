@@ -1,0 +1,60 @@
+package io.unibus.node.file;
+
+import io.unibus.node.config.FileLimits;
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.protocol.Endpoint;
+import io.unibus.store.RoomState;
+import io.unibus.store.Store;
+import java.time.InstantSource;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/** Serves the files of rooms to members, and frees them. Thread-safe; started once, closed by whoever started it. */
+public final class NodeFiles implements AutoCloseable {
+    private final FileStorage storage;
+    private final FileIndex index;
+    private final FileBudget budget;
+    private final FileKeeper keeper;
+    private final InstantSource clock;
+
+    /** @param diskBytes returns the disk space that the histories and the control plane leave for all files */
+    public NodeFiles(
+            Store store,
+            FileStorage storage,
+            FileIndex index,
+            FileLimits limits,
+            LongSupplier diskBytes,
+            FileCluster cluster,
+            InstantSource clock) {
+        this.storage = storage;
+        this.index = index;
+        this.clock = clock;
+        this.budget = new FileBudget(storage, index, limits, diskBytes, cluster);
+        this.keeper = new FileKeeper(store, storage, index, cluster, clock);
+    }
+
+    public void start() {
+        keeper.start();
+    }
+
+    /** @throws FilesUnavailableException when the request cannot be answered now */
+    public <T> T serve(RoomState room, Endpoint member, Function<FileAccess, T> request) {
+        try {
+            return request.apply(new FileAccess(
+                    storage,
+                    index,
+                    budget,
+                    keeper::freeSoon,
+                    room.room(),
+                    room.member(member).orElseThrow(),
+                    clock.instant()));
+        } catch (HistoryUnavailableException e) {
+            throw new FilesUnavailableException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        keeper.close();
+    }
+}
