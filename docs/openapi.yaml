@@ -35,7 +35,7 @@ info:
     trailers), `http-505` for another version than HTTP/1.1 and HTTP/1.0. After these, and after any answer to a request that is
     still incomplete, the node closes the connection.
 
-    **Retries.** 503 with `store-unavailable`, `quorum-unconfirmed`, `history-unavailable`, `node-restarted`, `busy` or `not-ready`
+    **Retries.** 503 with `store-unavailable`, `quorum-unconfirmed`, `history-unavailable`, `files-unavailable`, `node-restarted`, `busy` or `not-ready`
     means that nothing was written: try again after the
     seconds in `Retry-After`, and sign each attempt anew. 503 `store-migrated` means that nothing was written, and that this node accepts no more writes:
     the control plane was migrated to a cluster, so use its nodes. 503 `outcome-unknown` means that the write may or may not have
@@ -615,6 +615,220 @@ paths:
         "429": { $ref: "#/components/responses/TooManyRequests" }
         "500": { $ref: "#/components/responses/Failed" }
         "503": { $ref: "#/components/responses/QueueUnavailable" }
+
+  /rooms/{room}/files:
+    parameters:
+      - $ref: "#/components/parameters/Room"
+    get:
+      operationId: listFiles
+      tags: [rooms]
+      summary: List the files of a room
+      description: For its members. The list has the complete files that no queue holds, by ascending id.
+      parameters:
+        - name: after
+          in: query
+          description: The field `next` of the previous page.
+          schema: { $ref: "#/components/schemas/FileId" }
+        - name: limit
+          in: query
+          description: The most files in the page.
+          schema: { type: integer, minimum: 1, maximum: 100, default: 100 }
+      responses:
+        "200":
+          description: A page of files.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/FilePage" }
+        "400": { $ref: "#/components/responses/MalformedFileRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/FileNotFound" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/FilesUnavailable" }
+
+  /rooms/{room}/files/{id}:
+    parameters:
+      - $ref: "#/components/parameters/Room"
+      - $ref: "#/components/parameters/StoredFile"
+    put:
+      operationId: reserveFile
+      tags: [rooms]
+      summary: Reserve the space of a file
+      description: For members. A repetition names the missing chunks, so an upload can resume at any node.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/FileReservation" }
+      responses:
+        "200":
+          description: The file is reserved.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/FileStatus" }
+        "400": { $ref: "#/components/responses/MalformedFileRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/FileForbidden" }
+        "404": { $ref: "#/components/responses/FileNotFound" }
+        "408": { $ref: "#/components/responses/BodyTooSlow" }
+        "409": { $ref: "#/components/responses/FileConflict" }
+        "413": { $ref: "#/components/responses/BodyTooLarge" }
+        "415": { $ref: "#/components/responses/ContentCoded" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/FilesUnavailable" }
+    get:
+      operationId: getFile
+      tags: [rooms]
+      summary: Read the status of a file
+      description: For members. The answer is never stale.
+      responses:
+        "200":
+          description: The status.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/FileStatus" }
+        "400": { $ref: "#/components/responses/MalformedFileRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/FileNotFound" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/FilesUnavailable" }
+    delete:
+      operationId: deleteFile
+      tags: [rooms]
+      summary: Delete a file or end its upload
+      description: For its sender and the owners of the room.
+      responses:
+        "204":
+          description: The file is deleted.
+        "400": { $ref: "#/components/responses/MalformedFileRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/FileForbidden" }
+        "404": { $ref: "#/components/responses/FileNotFound" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/FilesUnavailable" }
+
+  /rooms/{room}/files/{id}/chunks/{chunk}:
+    parameters:
+      - $ref: "#/components/parameters/Room"
+      - $ref: "#/components/parameters/StoredFile"
+      - $ref: "#/components/parameters/Chunk"
+    put:
+      operationId: writeChunk
+      tags: [rooms]
+      summary: Store a chunk
+      description: For the sender. Chunks have 1 to 262,160 bytes, come in any order, and may be repeated with the same bytes.
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: { type: string, format: binary }
+      responses:
+        "204":
+          description: The chunk is stored.
+        "400": { $ref: "#/components/responses/MalformedFileRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/FileForbidden" }
+        "404": { $ref: "#/components/responses/FileNotFound" }
+        "408": { $ref: "#/components/responses/BodyTooSlow" }
+        "409": { $ref: "#/components/responses/FileConflict" }
+        "413": { $ref: "#/components/responses/BodyTooLarge" }
+        "415": { $ref: "#/components/responses/ContentCoded" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/FilesUnavailable" }
+    get:
+      operationId: readChunk
+      tags: [rooms]
+      summary: Read a chunk of a complete file
+      description: For members.
+      responses:
+        "200":
+          description: The chunk.
+          content:
+            application/octet-stream:
+              schema: { type: string, format: binary }
+        "400": { $ref: "#/components/responses/MalformedFileRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/CallerRevoked" }
+        "404": { $ref: "#/components/responses/FileNotFound" }
+        "409": { $ref: "#/components/responses/FileConflict" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/FilesUnavailable" }
+
+  /rooms/{room}/files/{id}/complete:
+    parameters:
+      - $ref: "#/components/parameters/Room"
+      - $ref: "#/components/parameters/StoredFile"
+    post:
+      operationId: completeFile
+      tags: [rooms]
+      summary: Complete a file
+      description: For the sender, after all chunks. The lifetime of the file begins. A repetition keeps the first descriptor.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/FileCompletion" }
+      responses:
+        "200":
+          description: The file is complete.
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/FileStatus" }
+        "400": { $ref: "#/components/responses/MalformedFileRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/FileForbidden" }
+        "404": { $ref: "#/components/responses/FileNotFound" }
+        "408": { $ref: "#/components/responses/BodyTooSlow" }
+        "409": { $ref: "#/components/responses/FileConflict" }
+        "413": { $ref: "#/components/responses/BodyTooLarge" }
+        "415": { $ref: "#/components/responses/ContentCoded" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/FilesUnavailable" }
+
+  /rooms/{room}/files/{id}/attach:
+    parameters:
+      - $ref: "#/components/parameters/Room"
+      - $ref: "#/components/parameters/StoredFile"
+    post:
+      operationId: attachFile
+      tags: [rooms]
+      summary: Attach a held file to the log of its queue
+      description: For the sender. Only a checkpoint at or after the position can free the file. The position never falls.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/FileAttachment" }
+      responses:
+        "204":
+          description: The file is attached.
+        "400": { $ref: "#/components/responses/MalformedFileRequest" }
+        "401": { $ref: "#/components/responses/CallerUnknown" }
+        "403": { $ref: "#/components/responses/FileForbidden" }
+        "404": { $ref: "#/components/responses/FileNotFound" }
+        "408": { $ref: "#/components/responses/BodyTooSlow" }
+        "409": { $ref: "#/components/responses/FileConflict" }
+        "413": { $ref: "#/components/responses/BodyTooLarge" }
+        "415": { $ref: "#/components/responses/ContentCoded" }
+        "421": { $ref: "#/components/responses/HostNotAllowed" }
+        "429": { $ref: "#/components/responses/TooManyRequests" }
+        "500": { $ref: "#/components/responses/Failed" }
+        "503": { $ref: "#/components/responses/FilesUnavailable" }
 
   /rooms/{room}/frames:
     parameters:
@@ -1533,6 +1747,18 @@ components:
       description: The token in the file of `--metrics-token`.
 
   parameters:
+    StoredFile:
+      name: id
+      in: path
+      required: true
+      description: The id of a file, which its sender chooses.
+      schema: { $ref: "#/components/schemas/FileId" }
+    Chunk:
+      name: chunk
+      in: path
+      required: true
+      description: The index of a chunk.
+      schema: { type: integer, minimum: 0 }
     Room:
       name: room
       in: path
@@ -2113,6 +2339,7 @@ components:
         health: { $ref: "#/components/schemas/Health", x-api-level: 2 }
         disk: { $ref: "#/components/schemas/StatusDisk", x-api-level: 2 }
         histories: { $ref: "#/components/schemas/StatusHistories", x-api-level: 2 }
+        files: { $ref: "#/components/schemas/StatusFiles", x-api-level: 3 }
         node: { $ref: "#/components/schemas/StatusNode" }
         store: { $ref: "#/components/schemas/StatusStore" }
         nats: { $ref: "#/components/schemas/StatusNats" }
@@ -2179,7 +2406,7 @@ components:
         count: { type: integer, minimum: 0 }
         whole: { type: integer, minimum: 0, description: "Those with all their replicas, all current." }
         without_quorum: { type: integer, minimum: 0 }
-        replicating: { type: integer, minimum: 0, description: Those that a running node has yet to copy. }
+        replicating: { type: integer, minimum: 0, description: Those that a running node has yet to copy. All files count as one. }
         messages: { type: integer, format: int64, minimum: 0 }
         bytes: { type: integer, format: int64, minimum: 0, description: Of one replica of each. }
         max_bytes: { type: integer, format: int64, minimum: 0 }
@@ -2187,6 +2414,76 @@ components:
           type: array
           description: The worst 10.
           items: { $ref: "#/components/schemas/StatusHistory" }
+    FileId: { type: string, pattern: "^[0-9a-f]{32}$" }
+    FileReservation:
+      type: object
+      additionalProperties: false
+      required: [size, chunks]
+      properties:
+        size: { type: integer, format: int64, minimum: 0, description: The bytes of all chunks together. }
+        chunks: { type: integer, format: int64, minimum: 0, description: All but two are full. }
+        held: { type: boolean, description: Whether a queue keeps the file for a job. }
+        keep_ms: { type: integer, format: int64, minimum: 0, description: The lifetime of a file that is not held. }
+    FileCompletion:
+      type: object
+      additionalProperties: false
+      required: [descriptor]
+      properties:
+        descriptor: { type: string, description: "Up to 4,096 sealed bytes, in base64." }
+    FileAttachment:
+      type: object
+      additionalProperties: false
+      required: [position]
+      properties:
+        position: { type: integer, format: int64, minimum: 0, description: The record that names the file is at or before it. }
+    ChunkRange:
+      type: object
+      additionalProperties: false
+      required: [first, last]
+      properties:
+        first: { type: integer, format: int64, minimum: 0 }
+        last: { type: integer, format: int64, minimum: 0 }
+    FileStatus:
+      type: object
+      additionalProperties: false
+      required: [id, sender, size, chunks, held, stored_at, missing]
+      properties:
+        id: { $ref: "#/components/schemas/FileId" }
+        sender: { $ref: "#/components/schemas/Endpoint" }
+        size: { type: integer, format: int64, minimum: 0, description: The bytes of all chunks together. }
+        chunks: { type: integer, format: int64, minimum: 0, description: All but two are full. }
+        held: { type: boolean, description: Whether a queue keeps the file for a job. }
+        keep_ms: { type: integer, format: int64, minimum: 0, description: The lifetime of a file that is not held. }
+        stored_at: { $ref: "#/components/schemas/Time" }
+        descriptor: { type: string, description: Present once the file is complete. }
+        missing:
+          type: array
+          items: { $ref: "#/components/schemas/ChunkRange" }
+    FilePage:
+      type: object
+      additionalProperties: false
+      required: [files]
+      properties:
+        files:
+          type: array
+          items: { $ref: "#/components/schemas/FileStatus" }
+        next: { $ref: "#/components/schemas/FileId" }
+    StatusFiles:
+      type: object
+      additionalProperties: false
+      required: [count, uploads, bytes, reserved_bytes, max_bytes, whole, quorum, replicas]
+      properties:
+        count: { type: integer, format: int64, minimum: 0 }
+        uploads: { type: integer, format: int64, minimum: 0 }
+        bytes: { type: integer, format: int64, minimum: 0, description: Of one replica. }
+        reserved_bytes: { type: integer, format: int64, minimum: 0, description: What counts against the limit. }
+        max_bytes: { type: integer, format: int64, minimum: 0 }
+        whole: { type: boolean, description: Whether all replicas exist and are current. }
+        quorum: { type: boolean }
+        leader: { type: string }
+        replicas:
+          type: array
+          items: { $ref: "#/components/schemas/BucketReplica" }
     StatusHistory:
       type: object
       additionalProperties: false
@@ -2487,6 +2784,62 @@ components:
             allOf:
               - $ref: "#/components/schemas/Problem"
               - properties: { code: { enum: [history-unavailable, busy, quorum-unconfirmed, store-unavailable, store-migrated, node-restarted] } }
+    MalformedFileRequest:
+      description: |
+        A parameter or the body is malformed. `malformed-file`, `malformed-json`, `malformed-room-id`, `malformed-limit`,
+        `malformed-endpoint`, `malformed-caller`, `http-400`.
+      content:
+        application/problem+json:
+          schema:
+            title: MalformedFileRequestProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [malformed-file, malformed-json, malformed-room-id, malformed-limit, malformed-endpoint, malformed-caller, http-400] } }
+    FileForbidden:
+      description: |
+        `file-sender-only`: the file has another sender. `user-unknown`, `user-revoked`: the caller is no active user.
+      content:
+        application/problem+json:
+          schema:
+            title: FileForbiddenProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [file-sender-only, user-unknown, user-revoked] } }
+    FileNotFound:
+      description: |
+        `room-not-found`: there is no such room, or the caller is no member. `room-deleted`. `file-not-found`: the file was never
+        reserved, has expired or was deleted.
+      content:
+        application/problem+json:
+          schema:
+            title: FileNotFoundProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [room-not-found, room-deleted, file-not-found] } }
+    FileConflict:
+      description: |
+        `file-conflict`: the request contradicts what is stored under this id. `file-incomplete`: the upload is not finished.
+        `files-full`, `user-limit`: the file exceeds the limit that the detail names. `nodes-outdated`: a node does not support
+        files. `room-not-a-queue`: only a queue holds files.
+      content:
+        application/problem+json:
+          schema:
+            title: FileConflictProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [file-conflict, file-incomplete, files-full, user-limit, nodes-outdated, room-not-a-queue] } }
+    FilesUnavailable:
+      description: |
+        Files cannot be reached now. Every request may be repeated. `files-unavailable`, `busy`, `quorum-unconfirmed`,
+        `store-unavailable`, `store-migrated`, `node-restarted`.
+      headers: { Retry-After: { $ref: "#/components/headers/RetryAfter" } }
+      content:
+        application/problem+json:
+          schema:
+            title: FilesUnavailableProblem
+            allOf:
+              - $ref: "#/components/schemas/Problem"
+              - properties: { code: { enum: [files-unavailable, busy, quorum-unconfirmed, store-unavailable, store-migrated, node-restarted] } }
     MalformedBody:
       description: |
         The body or a parameter is malformed. `malformed-json` (also an unknown, duplicate or missing field, or one of

@@ -139,6 +139,8 @@ final class RouteSamples {
                 .replace("{endpoint}", endpoint)
                 .replace("{invitation}", INVITATION)
                 .replace("{checkpoint}", "1-" + "5a".repeat(32) + "-" + endpoint)
+                .replace("{id}", "5a".repeat(16))
+                .replace("{chunk}", "0")
                 .replace("{file}", "main.js")
                 .replace("{node}", "n1");
         return new RequestText(

@@ -4,6 +4,7 @@ import dagger.Module;
 import dagger.Provides;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.StoreSize;
+import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.file.FileCluster;
@@ -76,6 +77,7 @@ final class StoreModule {
             @Named(BusModule.HISTORY) ConnectionSource account,
             Optional<ClusterKeeper> cluster,
             FileIndex index,
+            NodeBus bus,
             RoomHistories histories,
             @Named(DISK_SHARE) long diskShare,
             LongSupplier nanoTime,
@@ -89,6 +91,7 @@ final class StoreModule {
                 cluster.filter(keeper -> config.cluster().isPresent())
                         .map(keeper -> new FileCluster(keeper::replicas, keeper::isLeading, keeper::recordGate))
                         .orElse(FileCluster.STANDALONE),
+                bus::isMigrating,
                 clock);
     }
 

@@ -20,6 +20,7 @@ final class RejectionTest {
     private static final RoomId ROOM = new RoomId("room-1");
     private static final List<Rejection> ALL = List.of(
             new Rejection.RoomNotFound(ROOM),
+            new Rejection.OfFile(RejectionCode.FILE_NOT_FOUND, "The room has no such file."),
             new Rejection.MemberNotFound(endpoint(1)),
             new Rejection.KeyNotFound(endpoint(1)),
             new Rejection.UserNotFound(endpoint(1)),
@@ -73,6 +74,7 @@ final class RejectionTest {
                 .extracting(Rejection::code)
                 .containsExactly(
                         "room-not-found",
+                        "file-not-found",
                         "member-not-found",
                         "key-not-found",
                         "user-not-found",

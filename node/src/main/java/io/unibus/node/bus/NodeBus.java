@@ -191,4 +191,9 @@ public final class NodeBus implements AutoCloseable {
             loginObserver.ifPresent(LoginObserver::close);
         }
     }
+
+    /** Returns whether a migration keeps peers out, for its last step or for good. */
+    public boolean isMigrating() {
+        return gate.state() != LoginGate.State.OPEN;
+    }
 }

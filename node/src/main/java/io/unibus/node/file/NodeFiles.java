@@ -6,6 +6,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -16,6 +17,7 @@ public final class NodeFiles implements AutoCloseable {
     private final FileBudget budget;
     private final FileKeeper keeper;
     private final InstantSource clock;
+    private final BooleanSupplier isMigrating;
 
     /** @param diskBytes returns the disk space that the histories and the control plane leave for all files */
     public NodeFiles(
@@ -25,10 +27,12 @@ public final class NodeFiles implements AutoCloseable {
             FileLimits limits,
             LongSupplier diskBytes,
             FileCluster cluster,
+            BooleanSupplier isMigrating,
             InstantSource clock) {
         this.storage = storage;
         this.index = index;
         this.clock = clock;
+        this.isMigrating = isMigrating;
         this.budget = new FileBudget(storage, index, limits, diskBytes, cluster);
         this.keeper = new FileKeeper(store, storage, index, cluster, clock);
     }
@@ -40,7 +44,7 @@ public final class NodeFiles implements AutoCloseable {
     /** @throws FilesUnavailableException when the request cannot be answered now */
     public <T> T serve(RoomState room, Endpoint member, Function<FileAccess, T> request) {
         try {
-            return request.apply(new FileAccess(
+            T answer = request.apply(new FileAccess(
                     storage,
                     index,
                     budget,
@@ -48,6 +52,10 @@ public final class NodeFiles implements AutoCloseable {
                     room.room(),
                     room.member(member).orElseThrow(),
                     clock.instant()));
+            if (isMigrating.getAsBoolean()) { // afterwards, so that the last copy has every change that was confirmed
+                throw new FilesUnavailableException("this node is moving to a cluster");
+            }
+            return answer;
         } catch (HistoryUnavailableException e) {
             throw new FilesUnavailableException(e);
         }

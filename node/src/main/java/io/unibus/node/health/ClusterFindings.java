@@ -37,6 +37,11 @@ final class ClusterFindings {
             }
             found.addAll(buckets(state));
             histories.ifPresent(all -> found.addAll(histories(all)));
+            histories
+                    .flatMap(Histories::files)
+                    .map(FileState::worst)
+                    .filter(stream -> !stream.isWhole())
+                    .ifPresent(stream -> found.add(files(stream)));
         }
         facts.conflicts().forEach((key, line) -> found.add(conflict(key, line)));
         differentReplicas(facts.nodes()).ifPresent(found::add);
@@ -166,6 +171,15 @@ final class ClusterFindings {
                     WAIT));
         }
         return found;
+    }
+
+    private static Finding files(HistoryState stream) {
+        return stream.hasQuorum()
+                ? Finding.warning(Kind.FILES, "The stored files have a replica that is missing or behind.", WAIT)
+                : Finding.critical(
+                        Kind.FILES,
+                        "The stored files have no quorum, so none can be stored.",
+                        "Start the nodes that do not run. If all run, wait some seconds for the election.");
     }
 
     private static String share(int count, Histories histories) {

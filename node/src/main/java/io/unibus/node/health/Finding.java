@@ -18,6 +18,7 @@ public record Finding(Kind kind, Severity severity, String text, String advice) 
         NODES,
         REPLICAS,
         HISTORIES,
+        FILES,
         VERSIONS,
         CLOCKS,
         MODES,

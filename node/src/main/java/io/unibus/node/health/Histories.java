@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** The histories of all rooms at one moment. The sums are computed once, since there may be many. */
+/** The histories and files of all rooms at one moment. The sums are computed once, since there may be many. */
 public final class Histories {
     private static final int MOST_SHOWN = 10;
 
@@ -27,8 +28,13 @@ public final class Histories {
     private final long bytes;
     private final long maxBytes;
     private final int tolerance;
+    private final Optional<FileState> files;
 
     public Histories(Instant at, Map<RoomId, HistoryState> byRoom) {
+        this(at, byRoom, Optional.empty());
+    }
+
+    private Histories(Instant at, Map<RoomId, HistoryState> byRoom, Optional<FileState> files) {
         Collection<HistoryState> all = byRoom.values();
         this.at = at;
         this.byRoom = Map.copyOf(byRoom);
@@ -43,7 +49,11 @@ public final class Histories {
         this.messages = all.stream().mapToLong(HistoryState::messages).sum();
         this.bytes = all.stream().mapToLong(HistoryState::bytes).sum();
         this.maxBytes = all.stream().mapToLong(HistoryState::maxBytes).sum();
-        this.tolerance = all.stream().mapToInt(HistoryState::tolerance).min().orElse(Integer.MAX_VALUE);
+        this.files = files;
+        this.tolerance = Stream.concat(all.stream(), files.map(FileState::worst).stream())
+                .mapToInt(HistoryState::tolerance)
+                .min()
+                .orElse(Integer.MAX_VALUE);
     }
 
     /** Returns the histories of streams, by their names. The two streams of a queue count as one history. */
@@ -57,6 +67,15 @@ public final class Histories {
             }
         }
         return new Histories(at, byRoom);
+    }
+
+    Histories with(Optional<FileState> stored) {
+        return stored.isEmpty() ? this : new Histories(at, byRoom, stored);
+    }
+
+    /** Returns the stored files; empty if there never was one. */
+    public Optional<FileState> files() {
+        return files;
     }
 
     public Instant at() {
@@ -115,7 +134,7 @@ public final class Histories {
         json.field("without_quorum", withoutQuorum());
         json.field(
                 "replicating",
-                notWhole.stream()
+                Stream.concat(notWhole.stream(), files.map(FileState::worst).stream())
                         .filter(history ->
                                 cluster.filter(history::isReplicating).isPresent())
                         .count());

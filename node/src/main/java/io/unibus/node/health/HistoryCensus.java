@@ -11,8 +11,10 @@ import io.unibus.bootstrap.health.ReplicaSurvey;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
+import io.unibus.node.file.FileIndex;
 import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreException;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gathers the sizes and replicas of all histories in the background: every 5 seconds, less often when there are many, and
+ * Gathers the sizes and replicas of all histories and files in the background: every 5 seconds, less often when there are many, and
  * sooner when the cluster has changed or a history is not whole. Thread-safe; started once, closed by whoever started it.
  */
 @Singleton
@@ -45,6 +47,8 @@ public final class HistoryCensus implements AutoCloseable {
 
     private final String ownName;
     private final NodeBus bus;
+    private final FileIndex files;
+    private final long fileMaxBytes;
     private final Optional<ClusterKeeper> cluster;
     private final InstantSource clock;
     private final PeriodicTask task =
@@ -57,9 +61,12 @@ public final class HistoryCensus implements AutoCloseable {
     private List<String> serversSeen = List.of();
 
     @Inject
-    public HistoryCensus(NodeConfig config, NodeBus bus, Optional<ClusterKeeper> cluster, InstantSource clock) {
+    public HistoryCensus(
+            NodeConfig config, NodeBus bus, FileIndex files, Optional<ClusterKeeper> cluster, InstantSource clock) {
         this.ownName = config.name();
         this.bus = bus;
+        this.files = files;
+        this.fileMaxBytes = config.fileLimits().totalBytes();
         this.cluster = cluster.filter(keeper -> config.cluster().isPresent());
         this.clock = clock;
     }
@@ -88,9 +95,14 @@ public final class HistoryCensus implements AutoCloseable {
         Optional<Map<String, HistoryState>> found = cluster.isPresent() ? survey(cluster.get(), servers) : listOwn();
         found.ifPresent(streams -> {
             byStream = streams;
-            Histories histories = Histories.ofStreams(now, streams);
+            Histories histories =
+                    Histories.ofStreams(now, streams).with(FileState.ofStreams(streams, files.usage(), fileMaxBytes));
             latest = Optional.of(histories);
-            ticksLeft = (histories.whole() == histories.count() ? TICKS_WHEN_WHOLE : 1)
+            ticksLeft = (histories.whole() == histories.count()
+                                    && histories.files().stream()
+                                            .allMatch(all -> all.worst().isWhole())
+                            ? TICKS_WHEN_WHOLE
+                            : 1)
                     + histories.count() / HISTORIES_FOR_A_TICK;
         });
     }
@@ -113,8 +125,8 @@ public final class HistoryCensus implements AutoCloseable {
         }
         int wanted = keeper.replicas();
         survey.streams()
-                .forEach((stream, group) -> StreamNames.roomOf(stream)
-                        .ifPresent(room -> found.put(stream, HistoryState.of(room, group, wanted))));
+                .forEach((stream, group) ->
+                        roomOf(stream).ifPresent(room -> found.put(stream, HistoryState.of(room, group, wanted))));
         return Optional.of(found);
     }
 
@@ -150,6 +162,10 @@ public final class HistoryCensus implements AutoCloseable {
         return page;
     }
 
+    private static Optional<RoomId> roomOf(String stream) {
+        return StreamNames.OF_FILES.contains(stream) ? Optional.of(FileState.ALL_ROOMS) : StreamNames.roomOf(stream);
+    }
+
     private static String nameOf(JsonValue stream) {
         return JsonValueUtils.readString(JsonValueUtils.readObject(stream, "config"), "name", "");
     }
@@ -158,7 +174,7 @@ public final class HistoryCensus implements AutoCloseable {
         JsonValue config = JsonValueUtils.readObject(stream, "config");
         JsonValue state = JsonValueUtils.readObject(stream, "state");
         Optional<Long> last = Optional.of(JsonValueUtils.readLong(state, "last_seq", 0));
-        return StreamNames.roomOf(nameOf(stream))
+        return roomOf(nameOf(stream))
                 .map(room -> new HistoryState(
                         room,
                         JsonValueUtils.readLong(state, "messages", 0),

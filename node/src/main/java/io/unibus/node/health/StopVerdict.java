@@ -12,9 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * The answer to whether every bucket, every history and the meta group keep their quorum without a node. Only replicas that
+ * The answer to whether every bucket, every history, the files and the meta group keep their quorum without a node. Only replicas that
  * answer and keep up count.
  *
  * @param reasons the reasons against the stop, as sentences; empty if it is safe
@@ -41,6 +42,11 @@ public record StopVerdict(String node, List<String> reasons) {
         }
         alike.forEach((why, names) -> reasons.add(reason(Sentences.buckets(names), why)));
         reasons.addAll(aboutHistories(histories, node));
+        StreamNames.OF_FILES.stream()
+                .flatMap(name -> Stream.ofNullable(histories.streams().get(name)))
+                .flatMap(group -> obstacle(Optional.of(group), node).stream())
+                .findFirst()
+                .ifPresent(why -> reasons.add(reason("the stored files", why)));
         if (!histories.servers().containsAll(buckets.servers())) {
             reasons.add("Not all nodes have reported their histories in time.");
         }

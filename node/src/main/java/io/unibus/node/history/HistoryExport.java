@@ -33,6 +33,8 @@ public final class HistoryExport implements AutoCloseable {
     private final Map<RoomId, HistoryFailure> failures = new HashMap<>();
     private final Map<RoomId, QueueCopy> queues = new HashMap<>();
 
+    private boolean hasFiles;
+
     private HistoryExport(TransferStreams streams) {
         this.streams = streams;
     }
@@ -52,6 +54,7 @@ public final class HistoryExport implements AutoCloseable {
         HistoryExport export = new HistoryExport(new TransferStreams(account, HistorySubjects.DIRECT, patience));
         // One by one: the list of all streams silently leaves out those without a leader.
         Set<String> names = export.streams.names();
+        export.hasFiles = names.contains(StreamNames.FILE_RECORDS);
         try {
             names.forEach(name -> BusSubjects.roomOfHistory(name).ifPresent(export::fixEnd));
             scratch.ifPresent(directory -> names.forEach(
@@ -61,6 +64,11 @@ public final class HistoryExport implements AutoCloseable {
             throw e;
         }
         return export;
+    }
+
+    /** Returns whether the bus has ever stored a file. */
+    public boolean hasFiles() {
+        return hasFiles;
     }
 
     private void copyQueue(RoomId room, Path directory) {

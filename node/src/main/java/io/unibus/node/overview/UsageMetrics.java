@@ -4,12 +4,13 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.unibus.node.bus.peers.ConnectedPeer;
 import io.unibus.node.bus.peers.LocalPeers;
+import io.unibus.node.health.FileState;
 import io.unibus.node.health.Histories;
 import io.unibus.node.health.HistoryCensus;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** Defines the metrics of peers and histories. None has a label for a peer or a room, of which there may be millions. */
+/** Defines the metrics of peers, histories and files. None has a label for a peer or a room, of which there may be millions. */
 public final class UsageMetrics {
     private final PrometheusRegistry registry;
     private final HistoryCensus census;
@@ -30,7 +31,9 @@ public final class UsageMetrics {
                     }
                 }))
                 .register(registry);
-        new UsageMetrics(registry, census).registerHistories();
+        UsageMetrics metrics = new UsageMetrics(registry, census);
+        metrics.registerHistories();
+        metrics.registerFiles();
     }
 
     private void registerHistories() {
@@ -42,6 +45,30 @@ public final class UsageMetrics {
         gauge("unibus_history_messages", "Messages in all histories.", all -> (double) all.messages());
         gauge("unibus_history_bytes", "Size of one replica of all histories.", all -> (double) all.bytes());
         gauge("unibus_history_limit_bytes", "Sum of the limits of all histories.", all -> (double) all.maxBytes());
+    }
+
+    private void registerFiles() {
+        fileGauge("unibus_files", "Complete stored files.", files ->
+                (double) files.usage().complete());
+        fileGauge("unibus_file_bytes", "Size of one replica of all files.", files -> (double) files.bytes());
+        fileGauge("unibus_file_reserved_bytes", "What files and uploads take of their limit.", files ->
+                (double) files.usage().bytes());
+        fileGauge("unibus_file_limit_bytes", "The limit of all files.", files -> (double) files.maxBytes());
+        fileGauge(
+                "unibus_file_replicas_current",
+                "1 if the files have all replicas, and all are current.",
+                files -> files.worst().isWhole() ? 1 : 0);
+    }
+
+    /** Registers a gauge that is missing until the first file. */
+    private void fileGauge(String name, String help, ToDoubleFunction<FileState> value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .callback(gauge -> census.latest()
+                        .flatMap(Histories::files)
+                        .ifPresent(files -> gauge.call(value.applyAsDouble(files))))
+                .register(registry);
     }
 
     private void gauge(String name, String help, ToDoubleFunction<Histories> value) {

@@ -6,6 +6,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.embeddednats.StreamFiles;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.bus.NodeBus;
+import io.unibus.node.history.stream.StreamNames;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ScratchDirectory;
 import io.unibus.store.kv.ConnectionSource;
@@ -71,6 +72,12 @@ public final class HistoryAccount implements ConnectionSource, AutoCloseable {
             throw new FatalException(
                     ExitCode.CONFIGURATION, "nothing can be written to " + dataDir + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns whether the server of a data directory may have stored a file. */
+    public static boolean hasFiles(Path dataDir) {
+        return !Files.notExists(
+                StandaloneBus.streamsIn(dataDir, NodeBus.HISTORY).resolve(StreamNames.FILE_RECORDS));
     }
 
     private static HistoryAccount standalone(ScratchDirectory scratch, Function<Path, NodeBus> start) {

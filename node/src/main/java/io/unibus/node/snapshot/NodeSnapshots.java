@@ -4,6 +4,8 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.BackupConfig;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
+import io.unibus.node.file.FileScope;
+import io.unibus.store.snapshot.HistoriesAndFiles;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotHistory;
@@ -20,7 +22,7 @@ import javax.inject.Inject;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes snapshots of a running node, with the histories of its rooms, in bounded memory. Thread-safe. */
+/** Takes snapshots of a running node, with the histories and files of its rooms, in bounded memory. Thread-safe. */
 public final class NodeSnapshots {
     private static final Logger log = LoggerFactory.getLogger(NodeSnapshots.class);
 
@@ -41,15 +43,19 @@ public final class NodeSnapshots {
      */
     public void write(OutputStream out, ProgressListener progress) throws IOException {
         Path scratch = config.backup().map(BackupConfig::directory).orElse(config.dataDir());
-        try (HistorySnapshot histories =
-                HistorySnapshot.take(Optional.of(scratch), () -> Optional.of(HistoryAccount.of(bus)))) {
+        try (HistorySnapshot histories = HistorySnapshot.take(
+                Optional.of(scratch),
+                config.cluster().isEmpty() ? Optional.of(config.dataDir()) : Optional.empty(),
+                () -> Optional.of(HistoryAccount.of(bus)))) {
             SnapshotSummary written = readRecords(records -> {
                 try {
                     return SnapshotFile.write(
                             out,
                             SnapshotFile.Coding.PLAIN,
                             records,
-                            histories.of(SnapshotHistory.policiesIn(records)),
+                            new HistoriesAndFiles(
+                                    histories.of(SnapshotHistory.policiesIn(records)),
+                                    histories.files(records, FileScope.ALL)),
                             progress);
                 } catch (IOException e) {
                     throw new UncheckedIOException(e);

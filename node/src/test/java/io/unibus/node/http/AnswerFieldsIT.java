@@ -144,12 +144,15 @@ final class AnswerFieldsIT {
         Endpoint guest = Peers.endpoint(30 + level.number());
         tour.rooms(guest);
         tour.queueStorage();
+        tour.files();
         tour.invitations();
         tour.operations();
         Set<String> expected = DESCRIPTION.answerFields(level.number());
         expected.remove("GET /status: cluster.meta_leader"); // released, and only in a cluster of several servers
         // Only in a cluster too. Their level is that of the list, which is provoked.
         expected.removeIf(field -> field.matches("GET /status: histories\\.not_whole.+"));
+        expected.removeIf(field -> field.matches(
+                "GET /rooms/\\S+/files: files.*missing.+|.*/complete: missing.+")); // complete files lack nothing
         if (Version.commit().isEmpty()) {
             expected.remove("GET /status: node.commit");
         }
@@ -257,6 +260,24 @@ final class AnswerFieldsIT {
             call(400, "POST /rooms/{room}/checkpoints", "", withJob);
             call(404, "GET /rooms/{room}/checkpoints/{checkpoint}", "", withJob, "1-" + "5a".repeat(32) + "-" + ADMIN);
             call(200, "GET /rooms/{room}/frames?positions=1", "", withJob);
+        }
+
+        void files() {
+            String file = " /rooms/{room}/files/{id}";
+            String reservation = "{\"size\":1,\"chunks\":1,\"keep_ms\":3600000}";
+            List<String> ids = List.of("a".repeat(31) + level.number(), "b".repeat(31) + level.number());
+            for (String id : ids) {
+                call(200, "PUT" + file, reservation, withJob, id);
+                call(200, "GET" + file, "", withJob, id);
+                call(204, "PUT" + file + "/chunks/{chunk}", "x", withJob, id, 0);
+                call(200, "POST" + file + "/complete", "{\"descriptor\":\"AA==\"}", withJob, id);
+                call(200, "PUT" + file, reservation, withJob, id);
+                call(200, "GET" + file, "", withJob, id);
+                call(200, "GET" + file + "/chunks/{chunk}", "", withJob, id, 0);
+                call(409, "POST" + file + "/attach", "{\"position\":1}", withJob, id);
+            }
+            call(200, "GET /rooms/{room}/files?limit=1", "", withJob);
+            call(204, "DELETE" + file, "", withJob, ids.get(0));
         }
 
         void invitations() {

@@ -132,8 +132,9 @@ public final class ServerParts {
                 config.fileLimits(),
                 () -> Long.MAX_VALUE,
                 FileCluster.STANDALONE,
+                bus::isMigrating,
                 clock);
-        HistoryCensus census = new HistoryCensus(config, bus, Optional.empty(), clock);
+        HistoryCensus census = new HistoryCensus(config, bus, new FileIndex(System::nanoTime), Optional.empty(), clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         this.metrics =
                 new HttpMetrics(info, bus, Optional.empty(), denials, readiness, census, store, Optional.empty());

@@ -8,7 +8,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * The kinds of lines that follow the manifest of the records: each history with its messages after it, then the
+ * The kinds of lines that follow the manifest of the records: each history with its messages after it, each stored file with its
+ * chunks, then the
  * histories that could not be read, and last their manifest.
  */
 enum HistoryLine {
@@ -16,6 +17,8 @@ enum HistoryLine {
     /** Stands between the history of a queue and its messages. */
     ENTRY("queue_entry"),
     MESSAGE("message"),
+    FILE("stored_file"),
+    CHUNK("file_chunk"),
     FAILURE("incomplete_history"),
     MANIFEST("history_manifest");
 

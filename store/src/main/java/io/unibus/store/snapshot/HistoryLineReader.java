@@ -4,6 +4,7 @@ import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.digest.Sha256Digest;
+import io.unibus.protocol.internal.file.FileReservation;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -30,8 +32,12 @@ final class HistoryLineReader implements HistorySource.Reader {
 
     /** The histories of a file that was verified. */
     record Contents(
-            List<SnapshotHistory> histories, HistoryManifest manifest, List<HistoryFailure> failures, long oversized) {
-        static final Contents NONE = new Contents(List.of(), HistoryManifest.EMPTY, List.of(), 0);
+            List<SnapshotHistory> histories,
+            HistoryManifest manifest,
+            List<HistoryFailure> failures,
+            long oversized,
+            long files) {
+        static final Contents NONE = new Contents(List.of(), HistoryManifest.EMPTY, List.of(), 0, 0);
     }
 
     /**
@@ -61,13 +67,53 @@ final class HistoryLineReader implements HistorySource.Reader {
                     progress.at(ProgressListener.Step.CHECK_HISTORIES, ++messages, 0);
                 }
             }
+            long files = verifyFiles(progress);
             List<HistoryFailure> failures = failures();
             HistoryManifest read = new HistoryManifest(
                     histories.size(), messages, HexFormat.of().formatHex(digest.digest()));
             requireManifest(read);
             file.requireEnd();
-            return new Contents(List.copyOf(histories), read, failures, oversized);
+            return new Contents(List.copyOf(histories), read, failures, oversized, files);
         });
+    }
+
+    /** Returns the number of stored files that have all their chunks. */
+    private long verifyFiles(ProgressListener progress) throws IOException {
+        long whole = 0;
+        long chunks = 0;
+        while (HistoryLine.of(line) == HistoryLine.FILE) {
+            int left = storedFile().status().reservation().chunks();
+            for (advance(); HistoryLine.of(line) == HistoryLine.CHUNK; advance()) {
+                if (--left < 0 || chunk().length > FileReservation.CHUNK_BYTES) {
+                    throw changed("the chunk does not fit its stored file");
+                }
+                progress.at(ProgressListener.Step.CHECK_FILES, ++chunks, 0);
+            }
+            whole += left == 0 ? 1 : 0;
+        }
+        return whole;
+    }
+
+    /** Skips the histories, and passes on each stored file. */
+    void forEachFile(BiConsumer<FileEntry, FileSource.Chunks> action) {
+        Lines lines = new Lines();
+        line = file.locating(file::nextHistoryLine);
+        while (HistoryLine.of(line) != HistoryLine.MANIFEST) {
+            Optional<FileEntry> stored = file.locating(() -> lines.take(HistoryLine.FILE, this::storedFile));
+            if (stored.isPresent()) {
+                action.accept(stored.get(), () -> file.locating(() -> lines.take(HistoryLine.CHUNK, this::chunk)));
+            } else {
+                line = file.locating(file::nextHistoryLine);
+            }
+        }
+    }
+
+    private FileEntry storedFile() {
+        return FileEntry.fromJson(HistoryLine.FILE.fieldsOf(line));
+    }
+
+    private byte[] chunk() {
+        return SnapshotMessage.decode(HistoryLine.CHUNK.fieldsOf(line).requiredString("data"));
     }
 
     private List<HistoryFailure> failures() throws IOException {

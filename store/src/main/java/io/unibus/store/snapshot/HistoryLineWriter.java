@@ -3,13 +3,17 @@ package io.unibus.store.snapshot;
 import io.unibus.protocol.digest.Sha256Digest;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.security.MessageDigest;
+import java.util.Base64;
 import java.util.HexFormat;
 
 /** Writes the histories of a snapshot and their manifest. Not thread-safe; use it only once. */
 final class HistoryLineWriter {
     private final OutputStream out;
     private final MessageDigest digest = Sha256Digest.create();
+    private long wholeFiles;
+    private long chunksWritten;
 
     HistoryLineWriter(OutputStream out) {
         this.out = out;
@@ -41,13 +45,34 @@ final class HistoryLineWriter {
                 }
             }
         }
+        try {
+            source.files().forEach((file, chunks) -> writeFile(file, chunks, progress));
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
         for (HistoryFailure failure : source.failures()) {
             writeLine(HistoryLine.FAILURE.with(failure::writeFields));
         }
         HistoryManifest manifest = new HistoryManifest(
                 source.histories().size(), done, HexFormat.of().formatHex(digest.digest()));
         writeLine(HistoryLine.MANIFEST.with(manifest::writeFields));
-        return new SnapshotSummary(records, manifest, source.failures(), oversized);
+        return new SnapshotSummary(records, manifest, source.failures(), oversized, wholeFiles);
+    }
+
+    private void writeFile(FileEntry file, FileSource.Chunks chunks, ProgressListener progress) {
+        try {
+            writeLine(HistoryLine.FILE.with(file::writeFields));
+            int left = file.status().reservation().chunks();
+            for (var chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
+                String data = Base64.getUrlEncoder().withoutPadding().encodeToString(chunk.get());
+                writeLine(HistoryLine.CHUNK.with(json -> json.field("data", data)));
+                progress.at(ProgressListener.Step.WRITE_FILES, ++chunksWritten, 0);
+                left--;
+            }
+            wholeFiles += left == 0 ? 1 : 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void writeLine(byte[] line) throws IOException {

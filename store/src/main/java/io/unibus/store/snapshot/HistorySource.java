@@ -39,6 +39,11 @@ public interface HistorySource {
         return List.of();
     }
 
+    /** Returns the stored files that go with the histories. */
+    default FileSource files() {
+        return FileSource.NONE;
+    }
+
     /** Begins a pass over the histories. The caller closes the result. */
     Reader open();
 

@@ -15,7 +15,9 @@ public interface ProgressListener {
         VERIFY("verifying"),
         CHECK_HISTORIES("checking histories"),
         WRITE_HISTORIES("writing histories"),
-        VERIFY_HISTORIES("verifying histories");
+        VERIFY_HISTORIES("verifying histories"),
+        CHECK_FILES("checking chunks of files"),
+        WRITE_FILES("writing chunks of files");
 
         private final String description;
 

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * A snapshot in a file with mode 0600. It holds JSON Lines, plain or encrypted by a {@link Coding}. The whole file is
@@ -156,11 +157,14 @@ public final class SnapshotFile implements SnapshotSource {
     }
 
     public SnapshotSummary summary() {
-        return new SnapshotSummary(manifest, contents.manifest(), contents.failures(), contents.oversized());
+        return new SnapshotSummary(
+                manifest, contents.manifest(), contents.failures(), contents.oversized(), contents.files());
     }
 
     public HistorySource histories() {
-        return contents.histories().isEmpty() && contents.failures().isEmpty() ? HistorySource.NONE : new Histories();
+        return contents.histories().isEmpty() && contents.failures().isEmpty() && contents.files() == 0
+                ? HistorySource.NONE
+                : new Histories();
     }
 
     @Override
@@ -243,7 +247,12 @@ public final class SnapshotFile implements SnapshotSource {
         }
 
         @Override
-        public Reader open() {
+        public FileSource files() {
+            return contents.files() == 0 ? FileSource.NONE : new StoredFiles();
+        }
+
+        @Override
+        public HistoryLineReader open() {
             SnapshotReader records = reader(path, coding, SnapshotSection.DELETED_ROOMS);
             try {
                 while (records.next().isPresent()) {
@@ -253,6 +262,20 @@ public final class SnapshotFile implements SnapshotSource {
             } catch (RuntimeException e) {
                 records.close();
                 throw e;
+            }
+        }
+    }
+
+    private final class StoredFiles implements FileSource {
+        @Override
+        public long count() {
+            return contents.files();
+        }
+
+        @Override
+        public void forEach(BiConsumer<FileEntry, Chunks> action) {
+            try (HistoryLineReader lines = new Histories().open()) {
+                lines.forEachFile(action);
             }
         }
     }

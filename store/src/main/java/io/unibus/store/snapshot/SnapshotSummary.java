@@ -8,9 +8,14 @@ import java.util.List;
  * @param failures the histories that could not be read; a snapshot with any is partial
  * @param oversized the number of {@linkplain SnapshotMessage#isOversized oversized} messages that a writer has left out,
  *     or that a file of 0.2.0 contains
+ * @param files the number of stored files with all their chunks
  */
 public record SnapshotSummary(
-        SnapshotManifest records, HistoryManifest histories, List<HistoryFailure> failures, long oversized) {
+        SnapshotManifest records,
+        HistoryManifest histories,
+        List<HistoryFailure> failures,
+        long oversized,
+        long files) {
     public SnapshotSummary {
         failures = List.copyOf(failures);
     }

@@ -11,13 +11,13 @@ import java.util.List;
  */
 final class SnapshotWriter {
     /**
-     * The version of the file format. Readers refuse newer versions. Version 5 has no queues; version 4 also has no
+     * The version of the file format. Readers refuse newer versions. Version 5 has no queues or files; version 4 also has no
      * invitations; version 3 also has no histories; version 2 also has no deleted rooms; version 1 also has no links and no
      * heads of chains.
      */
     static final int VERSION = 6;
 
-    /** The version of a snapshot with invitations and without queues, which unibus 0.2.0 reads too. */
+    /** The version of a snapshot with invitations and without queues or files, which unibus 0.2.0 reads too. */
     static final int VERSION_WITHOUT_QUEUES = 5;
 
     /** The version of a snapshot with histories and without invitations. */
@@ -46,13 +46,13 @@ final class SnapshotWriter {
         SnapshotManifest records = writeRecords(source, progress);
         SnapshotSummary summary = hasHistories
                 ? new HistoryLineWriter(out).write(records, histories, progress)
-                : new SnapshotSummary(records, HistoryManifest.EMPTY, List.of(), 0);
+                : new SnapshotSummary(records, HistoryManifest.EMPTY, List.of(), 0, 0);
         out.flush();
         return summary;
     }
 
     private static int earliestVersionFor(SnapshotSource source, HistorySource histories) {
-        if (source.hasQueues()) {
+        if (source.hasQueues() || histories.files().count() > 0) {
             return VERSION;
         }
         try (SnapshotCursor invitations = source.from(SnapshotSection.INVITATIONS)) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Prints the parts of a node's status that nodes of unibus 0.1 do not have: the verdict, and the histories. */
+/** Prints the parts of a node's status that nodes of unibus 0.1 do not have: the verdict, the histories and the files. */
 final class HealthPrinter {
     private HealthPrinter() {}
 
@@ -43,6 +43,19 @@ final class HealthPrinter {
         table.print(out);
         if (count - whole > shown.size()) {
             out.println("and " + (count - whole - shown.size()) + " more");
+        }
+    }
+
+    /** Prints the usage of stored files, and their replicas unless all are current. */
+    static void printFiles(JsonObject files, PrintWriter out) {
+        out.println();
+        out.println(
+                "Files: " + files.requiredLong("count") + " stored, " + files.requiredLong("uploads") + " incomplete; "
+                        + size(files.requiredLong("reserved_bytes")) + " of " + size(files.requiredLong("max_bytes")));
+        if (!files.requiredBoolean("whole")) {
+            TextTable table = new TextTable("STORAGE OF", "LEADER", "QUORUM", "REPLICAS");
+            addRow(table, "files", files);
+            table.print(out);
         }
     }
 

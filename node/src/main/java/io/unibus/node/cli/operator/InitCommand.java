@@ -215,6 +215,7 @@ public final class InitCommand extends BaseCommand {
         text.append("nats=").append(new HostPort(host, NATS_PORT)).append('\n');
         text.append("bus-auth=enforce\ntls=auto\n");
         text.append("user-max-rooms=10000\nuser-max-history-bytes=4G\nuser-max-changes=6000\n");
+        text.append("user-max-file-bytes=4G\n");
         if (!cluster.isEmpty()) {
             text.append("store=kv\n");
             text.append("cluster=").append(new HostPort(host, CLUSTER_PORT)).append('\n');

@@ -4,6 +4,9 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.bus.PeerPause;
+import io.unibus.node.file.FileExport;
+import io.unibus.node.file.FileImport;
+import io.unibus.node.file.FileScope;
 import io.unibus.node.history.HistoryExport;
 import io.unibus.node.history.HistoryImport;
 import io.unibus.node.host.DataDirectory;
@@ -13,6 +16,7 @@ import io.unibus.node.snapshot.QueueSupport;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.store.snapshot.FileSource;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotHistory;
@@ -21,11 +25,10 @@ import io.unibus.store.transfer.MessageMigration;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 
 /**
- * Moves the histories of a single node into a cluster, and keeps the node's peers off its bus at the end. It opens
- * accounts only when a room has a history. Not thread-safe; closing it lets the peers back in unless the migration is complete.
+ * Moves the histories and files of a single node into a cluster, and keeps the node's peers off its bus at the end. It opens
+ * accounts only when a room has a history or files. Not thread-safe; closing it lets the peers back in unless the migration is complete.
  */
 final class BusMigration implements MessageMigration, AutoCloseable {
     private final Path database;
@@ -33,24 +36,28 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     private final Optional<PeerPause> pause;
     private final ControlAccount cluster;
     private final boolean leavesHistories;
+    private final FileScope fileScope;
     private final ProgressListener progress;
     private Optional<HistoryAccount> source = Optional.empty();
     private Optional<HistoryAccount> target = Optional.empty();
-    private Optional<HistoryImport> copying = Optional.empty();
+    private Optional<Imports> copying = Optional.empty();
     private MessageReport report = MessageReport.NONE;
     private boolean supportsQueues;
+
+    private record Imports(HistoryImport histories, FileImport files) {}
 
     private BusMigration(
             Path database,
             Optional<ControlAccount> node,
             ControlAccount cluster,
-            boolean leavesHistories,
+            HistoryOption option,
             ProgressListener progress) {
         this.database = database;
         this.node = node;
         this.pause = node.map(PeerPause::new).filter(PeerPause::isSupported);
         this.cluster = cluster;
-        this.leavesHistories = leavesHistories;
+        this.leavesHistories = option.isLeftOut();
+        this.fileScope = option.files();
         this.progress = progress;
     }
 
@@ -60,7 +67,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
                 .flatMap(DataDirectory::findRunning)
                 .map(StoreChoice::logIn);
         try {
-            return new BusMigration(database, node, cluster, option.isLeftOut(), progress);
+            return new BusMigration(database, node, cluster, option, progress);
         } catch (RuntimeException e) {
             node.ifPresent(ControlAccount::close);
             throw e;
@@ -80,7 +87,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     public void check(SnapshotSource rooms) {
         requireQueueSupport(rooms);
         requireNoMessageIsLost(rooms);
-        transfer(rooms, "would be copied", HistoryImport::check);
+        transfer(rooms, /* isDryRun= */ true);
     }
 
     @Override
@@ -88,7 +95,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
         requireQueueSupport(rooms);
         requireNoMessageIsLost(rooms);
         if (!leavesHistories) {
-            transfer(rooms, "copied and compared", HistoryImport::copy);
+            transfer(rooms, /* isDryRun= */ false);
         }
     }
 
@@ -119,32 +126,55 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     @Override
     public void confirm(SnapshotSource rooms) {
         stopPeers();
-        transfer(rooms, "copied and compared", HistoryImport::copy);
+        transfer(rooms, /* isDryRun= */ false);
     }
 
-    private void transfer(
-            SnapshotSource records, String verb, BiFunction<HistoryImport, HistorySource, HistoryImport.Counts> step) {
+    private void transfer(SnapshotSource records, boolean isDryRun) {
         Map<RoomId, RoomPolicy> rooms = SnapshotHistory.policiesIn(records);
-        if (rooms.isEmpty()) {
+        Optional<Path> directory = StoreChoice.dataDirOf(database);
+        boolean hasFiles = directory.filter(HistoryAccount::hasFiles).isPresent();
+        if (rooms.isEmpty() && !hasFiles) {
             report = MessageReport.NONE;
         } else if (leavesHistories) {
             try (HistorySnapshot left =
-                    HistorySnapshot.take(Optional.empty(), () -> node.map(HistoryAccount::beside))) {
-                report = MessageReport.left(rooms.size(), left.count(rooms));
+                    HistorySnapshot.take(Optional.empty(), directory, () -> node.map(HistoryAccount::beside))) {
+                report = MessageReport.left(rooms.size(), left.count(rooms))
+                        .with(hasFiles ? FileReport.ALL_LEFT : FileReport.NONE);
             }
         } else {
             source = source.or(this::openSource);
-            Optional<Path> scratch = StoreChoice.dataDirOf(database);
-            Optional<HistoryExport> export = source.map(account -> HistoryExport.begin(account, scratch));
-            try {
-                HistorySource histories =
-                        export.map(begun -> begun.allOf(rooms)).orElse(HistorySource.NONE);
-                report = MessageReport.of(
-                        verb, rooms.size(), histories.histories().size(), step.apply(copying(), histories));
-            } finally {
-                export.ifPresent(HistoryExport::close);
+            if (source.isEmpty()) {
+                report = transferHistories(rooms.size(), HistorySource.NONE, isDryRun);
+                return;
+            }
+            try (FileExport files = FileExport.begin(source.get());
+                    HistoryExport export = HistoryExport.begin(source.get(), directory)) {
+                files.list();
+                report = transferHistories(rooms.size(), export.allOf(rooms), isDryRun)
+                        .with(transferFiles(files.of(records, fileScope), isDryRun));
             }
         }
+    }
+
+    private MessageReport transferHistories(int rooms, HistorySource histories, boolean isDryRun) {
+        int count = histories.histories().size();
+        return isDryRun
+                ? MessageReport.of(
+                        "would be copied", rooms, count, copying().histories().check(histories))
+                : MessageReport.of(
+                        "copied and compared",
+                        rooms,
+                        count,
+                        copying().histories().copy(histories));
+    }
+
+    private FileReport transferFiles(FileSource files, boolean isDryRun) {
+        if (isDryRun) {
+            return FileReport.of(files.count(), 0, fileScope);
+        }
+        FileImport into = copying().files();
+        into.copy(files, fileScope);
+        return FileReport.of(into.written(), into.alreadyThere(), fileScope);
     }
 
     private Optional<HistoryAccount> openSource() {
@@ -152,11 +182,11 @@ final class BusMigration implements MessageMigration, AutoCloseable {
                 .or(() -> StoreChoice.dataDirOf(database).flatMap(HistoryAccount::ofCopy));
     }
 
-    private HistoryImport copying() {
+    private Imports copying() {
         if (copying.isEmpty()) {
             target = Optional.of(HistoryAccount.beside(cluster));
-            copying = Optional.of(new HistoryImport(
-                    SnapshotStores.historyTarget(cluster.connection(), target.get(), true), progress));
+            HistoryImport.Target bus = SnapshotStores.historyTarget(cluster.connection(), target.get(), true);
+            copying = Optional.of(new Imports(new HistoryImport(bus, progress), new FileImport(bus, progress)));
         }
         return copying.get();
     }

@@ -26,12 +26,14 @@ record MessageReport(
         HistoryImport.Counts counts,
         long historiesLeft,
         OptionalLong messagesLeft,
-        List<HistoryFailure> failures) {
+        List<HistoryFailure> failures,
+        FileReport files) {
     static final MessageReport NONE = left(0, OptionalLong.of(0));
 
     /** Returns the report of a command that has copied no history. */
     static MessageReport left(long histories, OptionalLong messages) {
-        return new MessageReport("copied", 0, HistoryImport.Counts.ZERO, histories, messages, List.of());
+        return new MessageReport(
+                "copied", 0, HistoryImport.Counts.ZERO, histories, messages, List.of(), FileReport.NONE);
     }
 
     /**
@@ -46,7 +48,8 @@ record MessageReport(
                 counts,
                 rooms - histories,
                 rooms == histories ? OptionalLong.of(0) : OptionalLong.empty(),
-                List.of());
+                List.of(),
+                FileReport.NONE);
     }
 
     /** Returns this report with further failures. */
@@ -57,7 +60,12 @@ record MessageReport(
                 counts,
                 historiesLeft,
                 messagesLeft,
-                Stream.concat(failures.stream(), more.stream()).toList());
+                Stream.concat(failures.stream(), more.stream()).toList(),
+                files);
+    }
+
+    MessageReport with(FileReport report) {
+        return new MessageReport(verb, histories, counts, historiesLeft, messagesLeft, failures, report);
     }
 
     boolean isPartial() {
@@ -92,9 +100,10 @@ record MessageReport(
                 fields.array("incomplete", failures, HistoryFailure::writeFields);
             }
         });
+        files.writeField(json);
     }
 
-    /** Prints one line, unless no room has a history. */
+    /** Prints one line, unless no room has a history, and then the report of the files. */
     void print(PrintWriter out) {
         List<String> parts = new ArrayList<>();
         if (histories > 0) {
@@ -118,5 +127,6 @@ record MessageReport(
         if (!parts.isEmpty()) {
             out.println(String.join(", ", parts));
         }
+        files.print(verb, out);
     }
 }

@@ -9,6 +9,8 @@ import io.unibus.cli.terminal.TextTable;
 import io.unibus.client.Identity;
 import io.unibus.client.SealedStream;
 import io.unibus.client.SealingException;
+import io.unibus.node.file.FileImport;
+import io.unibus.node.file.FileScope;
 import io.unibus.node.history.HistoryImport;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.snapshot.HistoryAccount;
@@ -111,8 +113,8 @@ public final class SnapshotCommand extends BaseCommand {
             Endpoint to = recipient;
             SnapshotFile.Coding coding = to == null ? SnapshotFile.Coding.PLAIN : encryptedFor(to);
             SnapshotOutput output = new SnapshotOutput(file, coding, histories, progress);
-            try (HistorySnapshot messages =
-                    HistorySnapshot.take(output.scratch(), () -> store.openHistories(!histories.isLeftOut()))) {
+            try (HistorySnapshot messages = HistorySnapshot.take(
+                    output.scratch(), store.ownDirectory(), () -> store.openHistories(!histories.isLeftOut()))) {
                 SnapshotOutput.Written written = store.read(records -> output.write(records, messages));
                 print(this, json, written.manifest(), written.messages(), "snapshot written to " + file);
                 return written.messages().conclude(spec.commandLine().getErr(), PARTIAL);
@@ -181,8 +183,11 @@ public final class SnapshotCommand extends BaseCommand {
             int count = source.histories().size();
             messages = MessageReport.left(count, OptionalLong.of(source.count()));
             List<HistoryFailure> unread = histories.isLeftOut() ? List.of() : lackedBy(source);
-            messages = messages.with(unread);
+            boolean hasFiles = source.files().count() > 0;
+            messages = messages.with(unread).with(hasFiles ? FileReport.ALL_LEFT : FileReport.NONE);
             Consumer<HistoryImport.Target> copy = target -> {
+                FileImport files = new FileImport(target, progress);
+                files.copy(source.files(), histories.files()); // first, so that no job arrives before its file
                 HistoryImport copying = new HistoryImport(target, progress);
                 HistoryImport.Counts counts = copying.copy(source);
                 messages = MessageReport.of(
@@ -191,10 +196,14 @@ public final class SnapshotCommand extends BaseCommand {
                                 count - copying.failures().size(),
                                 counts)
                         .with(unread)
-                        .with(copying.failures());
+                        .with(copying.failures())
+                        .with(files.failures())
+                        .with(FileReport.of(files.written(), files.alreadyThere(), histories.files()));
             };
             return store.importFrom(
-                    snapshot, count == 0 || histories.isLeftOut() ? Optional.empty() : Optional.of(copy), progress);
+                    snapshot,
+                    (count == 0 && !hasFiles) || histories.isLeftOut() ? Optional.empty() : Optional.of(copy),
+                    progress);
         }
 
         private static List<HistoryFailure> lackedBy(HistorySource snapshot) {
@@ -250,7 +259,8 @@ public final class SnapshotCommand extends BaseCommand {
                                 histories.histories(),
                                 new HistoryImport.Counts(
                                         histories.messages() - summary.oversized(), 0, 0, summary.oversized()))
-                        .with(summary.failures());
+                        .with(summary.failures())
+                        .with(FileReport.of(summary.files(), 0, FileScope.ALL));
                 print(
                         this,
                         json,
@@ -300,6 +310,7 @@ public final class SnapshotCommand extends BaseCommand {
             SnapshotOutput.Written written = RescuedBuckets.read(directory, records -> {
                 try (HistorySnapshot messages = HistorySnapshot.take(
                         output.scratch(),
+                        Optional.of(directory),
                         () -> histories.isLeftOut() ? Optional.empty() : HistoryAccount.ofCopy(directory))) {
                     return output.write(records, messages);
                 }

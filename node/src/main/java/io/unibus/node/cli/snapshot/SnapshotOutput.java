@@ -4,6 +4,7 @@ import io.unibus.node.history.HistoryImport;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.store.snapshot.HistoriesAndFiles;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotException;
@@ -20,25 +21,29 @@ import java.util.Optional;
 record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption option, ProgressListener progress) {
     record Written(SnapshotManifest manifest, MessageReport messages) {}
 
-    /** Writes the file. If it has histories and is not encrypted for another, reads it again and compares. */
+    /** Writes the file. If it has histories or stored files, and is not encrypted for another, reads it again and compares. */
     Written write(SnapshotSource records, HistorySnapshot messages) {
         Map<RoomId, RoomPolicy> rooms = SnapshotHistory.policiesIn(records);
-        HistorySource histories = option.isLeftOut() ? HistorySource.NONE : messages.of(rooms);
+        HistorySource histories = option.isLeftOut()
+                ? HistorySource.NONE
+                : new HistoriesAndFiles(messages.of(rooms), messages.files(records, option.files()));
         SnapshotSummary summary = SnapshotFile.write(file, coding, records, histories, progress);
-        if (coding.equals(SnapshotFile.Coding.PLAIN) && !histories.histories().isEmpty()) {
+        if (coding.equals(SnapshotFile.Coding.PLAIN) && (!histories.histories().isEmpty() || summary.files() > 0)) {
             requireWritten(summary);
         }
         return new Written(
                 summary.records(),
                 option.isLeftOut()
                         ? MessageReport.left(rooms.size(), messages.count(rooms))
+                                .with(messages.mayHaveFiles() ? FileReport.ALL_LEFT : FileReport.NONE)
                         : MessageReport.of(
                                         "copied",
                                         rooms.size(),
                                         summary.histories().histories(),
                                         new HistoryImport.Counts(
                                                 summary.histories().messages(), 0, 0, summary.oversized()))
-                                .with(summary.failures()));
+                                .with(summary.failures())
+                                .with(FileReport.of(summary.files(), 0, option.files())));
     }
 
     private void requireWritten(SnapshotSummary summary) {

@@ -111,7 +111,7 @@ public final class StoreChoice {
      * @param mayCopy false to return empty for a stopped node, whose histories can only be read from a copy
      */
     public Optional<HistoryAccount> openHistories(boolean mayCopy) {
-        Optional<Path> directory = isCluster() ? Optional.empty() : dataDirOf(database());
+        Optional<Path> directory = ownDirectory();
         Optional<ControlAccount> bus = directory.isEmpty()
                 ? logInToCluster()
                 : directory.flatMap(DataDirectory::findRunning).map(StoreChoice::logIn);
@@ -121,6 +121,11 @@ public final class StoreChoice {
         try (ControlAccount account = bus.get()) {
             return Optional.of(HistoryAccount.beside(account));
         }
+    }
+
+    /** Returns the data directory of the single node whose store is used. */
+    Optional<Path> ownDirectory() {
+        return isCluster() ? Optional.empty() : dataDirOf(database());
     }
 
     /** Returns the data directory whose node uses a database, if the file has the name for that. */

@@ -8,6 +8,7 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.health.HealthCheck;
+import io.unibus.node.health.Histories;
 import io.unibus.node.health.StopCheck;
 import io.unibus.node.health.StopVerdict;
 import io.unibus.node.host.NodeInfo;
@@ -155,6 +156,9 @@ public final class OperatorRoutes {
         found.disk().ifPresent(disk -> json.object("disk", disk::writeFields));
         found.histories()
                 .ifPresent(all -> json.object("histories", fields -> all.writeFields(found.cluster(), fields)));
+        found.histories()
+                .flatMap(Histories::files)
+                .ifPresent(files -> json.since(ApiLevel.V3, newer -> newer.object("files", files::writeFields)));
     }
 
     /** Returns the number of records; empty while the store does not answer, which the checks report. */

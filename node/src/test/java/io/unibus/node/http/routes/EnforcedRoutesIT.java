@@ -287,6 +287,8 @@ final class EnforcedRoutesIT {
                         .replace("{endpoint}", endpoint)
                         .replace("{invitation}", key.id().value())
                         .replace("{checkpoint}", "1-" + "5a".repeat(32) + "-" + endpoint)
+                        .replace("{id}", "5a".repeat(16))
+                        .replace("{chunk}", "0")
                         .replace("{file}", "main.js")
                         .replace("{node}", "n3"),
                 body);

@@ -15,6 +15,7 @@
  * @typedef {{count: number, whole: number, without_quorum: number, messages: number, bytes: number, max_bytes: number,
  *   not_whole: (Group & {room: string})[]}} Histories
  */
+/** @typedef {Group & {count: number, reserved_bytes: number, max_bytes: number}} Files */
 /**
  * @typedef {object} Status
  * @property {boolean} ready
@@ -24,6 +25,7 @@
  * @property {{kind: string, records?: {users: number, rooms: number}}} store
  * @property {{state: string, version: string, restarts: number}} nats
  * @property {Histories} [histories]
+ * @property {Files} [files]
  * @property {Cluster} [cluster]
  * @property {string} bus_auth
  * @property {{mode: string, certificate_expires_at: string}} [tls]

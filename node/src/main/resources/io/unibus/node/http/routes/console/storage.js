@@ -1,5 +1,5 @@
-// Buckets and histories, with their replicas on each node.
-/** @import { Cluster, Group, Histories, Status } from './status.js' */
+// Buckets, histories and files, with their replicas on each node.
+/** @import { Cluster, Files, Group, Histories, Status } from './status.js' */
 import { definitions, heading, html, meter, quiet, sign, state } from './dom.js';
 import { counted, number, shortened, size } from './format.js';
 
@@ -7,9 +7,10 @@ import { counted, number, shortened, size } from './format.js';
 const MOST_HISTORIES = 2;
 
 /** @param {Status} status */
-export function storageCard({ cluster, histories, store }) {
+export function storageCard({ cluster, histories, files, store }) {
+  const usages = [histories && usage(histories), files && fileUsage(files)];
   if (cluster) {
-    return [heading('Replicas', 'of buckets and histories'), replicaTable(cluster, histories), histories && usage(histories)];
+    return [heading('Replicas', 'of buckets and histories'), replicaTable(cluster, histories, files), ...usages];
   }
   return [
     heading('Storage', 'one copy, on this host'),
@@ -19,12 +20,12 @@ export function storageCard({ cluster, histories, store }) {
       ['Users', store.records ? number(store.records.users) : quiet('not known')],
       ['Histories', histories ? number(histories.count) : quiet('not known')],
     ]),
-    histories && usage(histories),
+    ...usages,
   ];
 }
 
-/** @type {(cluster: Cluster, histories?: Histories) => Element} */
-function replicaTable(cluster, histories) {
+/** @type {(cluster: Cluster, histories?: Histories, files?: Files) => Element} */
+function replicaTable(cluster, histories, files) {
   const names = cluster.nodes.map((node) => node.name);
   /** @type {(title: Node | string, ...cells: Element[]) => Element} */
   const row = (title, ...cells) => html('tr', {}, html('th', { scope: 'row' }, title), ...cells);
@@ -42,6 +43,7 @@ function replicaTable(cluster, histories) {
       'tbody',
       {},
       ...cluster.buckets.map((bucket) => row(bucket.name.replace(/^UNIBUS_/, ''), ...cells(bucket))),
+      ...(files ? [row('files', ...cells(files))] : []),
       row('histories', across(historiesState(histories))),
       ...worst.map((history) => row(html('small', { title: history.room }, `of room ${shortened(history.room, 9)}`), ...cells(history))),
     ),
@@ -85,4 +87,9 @@ function historiesState(histories) {
 function usage({ count, messages, bytes, max_bytes: limit }) {
   const text = `Histories hold ${counted(messages, 'message')}: ${size(bytes)} of ${size(limit)}`;
   return count > 0 && html('p', { class: 'usage quiet' }, text, meter(bytes, limit));
+}
+
+/** @param {Files} files */
+function fileUsage({ count, reserved_bytes: bytes, max_bytes: limit }) {
+  return html('p', { class: 'usage quiet' }, `${counted(count, 'stored file')}: ${size(bytes)} of ${size(limit)}`, meter(bytes, limit));
 }
