@@ -115,7 +115,7 @@ final class FileTransferIT {
             assertThat(run("snapshot verify " + backupIn(backups).orElseThrow()))
                     .contains("1 stored files checked");
 
-            assertThat(run("migrate-to-kv --db DIR/second/unibus.db --cluster-key DIR/target/cluster.key --nats-url "
+            assertThat(run("migrate-to-kv --online --db DIR/second/unibus.db --cluster-key DIR/target/cluster.key --nats-url "
                             + target.bus()))
                     .contains("1 stored files copied and compared");
 
