@@ -2384,7 +2384,7 @@ components:
       properties:
         kind:
           type: string
-          description: "`quorum`, `store`, `bus`, `nodes`, `replicas`, `histories`, `versions`, `clocks`, `modes`, `certificate`, `disk`, `backup`, `cluster`, or a later one."
+          description: "`quorum`, `store`, `bus`, `nodes`, `replicas`, `histories`, `files`, `versions`, `clocks`, `modes`, `certificate`, `disk`, `backup`, `cluster`, or a later one."
         severity: { type: string, enum: [critical, warning] }
         text: { type: string }
         advice: { type: string }

@@ -1,6 +1,5 @@
 package io.unibus.cluster;
 
-import java.util.HashMap;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
@@ -14,6 +13,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -67,7 +67,8 @@ final class RouteSamples {
     private Map<String, List<String>> bodies(RoomId sealed, String link, String key) {
         String keys = "\"keys\":{\"" + admin.endpoint() + "\":\"" + key + "\"}";
         String signed = ",\"link\":\"" + link + "\"}";
-        Map<String, List<String>> all = new HashMap<>(Map.of("POST /rooms",
+        Map<String, List<String>> all = new HashMap<>(Map.of(
+                "POST /rooms",
                 List.of(
                         "{\"room_id\":\"news\",\"subject\":\"team.more\",\"policy\":{\"encrypted\":false}}",
                         "{\"subject\":\"team.kept\",\"policy\":{\"encrypted\":false,\"history\":"
@@ -94,11 +95,11 @@ final class RouteSamples {
                 List.of("{\"endpoint\":\"GUEST\",\"handle\":\"bob\",\"role\":\"member\"}"),
                 "POST /users/{endpoint}/rename",
                 List.of("{\"handle\":\"bob.b\"}")));
-all.put("PUT /rooms/{room}/files/{id}", List.of("{\"size\":2,\"chunks\":1,\"keep_ms\":60000}"));
-all.put("PUT /rooms/{room}/files/{id}/chunks/{chunk}", List.of("{}"));
-all.put("POST /rooms/{room}/files/{id}/complete", List.of("{\"descriptor\":\"AA==\"}"));
-all.put("POST /rooms/{room}/files/{id}/attach", List.of("{\"position\":1}"));
-return all;
+        all.put("PUT /rooms/{room}/files/{id}", List.of("{\"size\":2,\"chunks\":1,\"keep_ms\":60000}"));
+        all.put("PUT /rooms/{room}/files/{id}/chunks/{chunk}", List.of("{}"));
+        all.put("POST /rooms/{room}/files/{id}/complete", List.of("{\"descriptor\":\"AA==\"}"));
+        all.put("POST /rooms/{room}/files/{id}/attach", List.of("{\"position\":1}"));
+        return all;
     }
 
     private void read(String description) {

@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /** The files of a room, for one request of a member. Every request may be repeated. */
 public final class FileAccess {
-    /** How often an upload notes that it is not abandoned. */
+    /** The interval at which an upload notes that it is not abandoned. */
     private static final Duration ACTIVITY_PERIOD = Duration.ofMinutes(10);
 
     private final FileStorage storage;

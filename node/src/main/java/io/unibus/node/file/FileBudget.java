@@ -44,12 +44,19 @@ final class FileBudget {
 
     /** Runs the reservation of a file that has its space already, or fits together with those that began earlier. */
     Outcome<FileRecord> reserveWithin(FileRecord file, boolean isAdmin, Supplier<Outcome<FileRecord>> reservation) {
-List<FileRecord> begun;
-synchronized (this) { reserving.add(file); begun = List.copyOf(reserving); }
-try {
-Optional<Rejection> excess = findExcess(file, isAdmin, begun);
-if (excess.isPresent() && index.forgetPurged(storage)) { excess = findExcess(file, isAdmin, begun); }
-return excess.or(this::createStreams).map(Outcome::<FileRecord>refused).orElseGet(reservation);
+        List<FileRecord> begun;
+        synchronized (this) {
+            reserving.add(file);
+            begun = List.copyOf(reserving);
+        }
+        try {
+            Optional<Rejection> excess = findExcess(file, isAdmin, begun);
+            if (excess.isPresent() && index.forgetPurged(storage)) {
+                excess = findExcess(file, isAdmin, begun);
+            }
+            return excess.or(this::createStreams)
+                    .map(Outcome::<FileRecord>refused)
+                    .orElseGet(reservation);
         } finally {
             synchronized (this) {
                 reserving.remove(file);
@@ -58,14 +65,18 @@ return excess.or(this::createStreams).map(Outcome::<FileRecord>refused).orElseGe
     }
 
     private Optional<Rejection> findExcess(FileRecord file, boolean isAdmin, List<FileRecord> begun) {
-Map<FileKey, FileRecord> all = new HashMap<>();
-begun.forEach(unstored -> all.put(unstored.key(), unstored));
-index.read(storage, Freshness.CONFIRMED).stream().filter(stored -> stored.bytes() > 0).forEach(stored -> all.put(stored.key(), stored));
-boolean hasSpace = Optional.ofNullable(all.put(file.key(), file)).filter(known -> known.revision() > 0 && known.isLive(file.since())).isPresent();
-return hasSpace ? Optional.empty() : compare(file, isAdmin, all.values());
-}
+        Map<FileKey, FileRecord> all = new HashMap<>();
+        begun.forEach(unstored -> all.put(unstored.key(), unstored));
+        index.read(storage, Freshness.CONFIRMED).stream()
+                .filter(stored -> stored.bytes() > 0)
+                .forEach(stored -> all.put(stored.key(), stored));
+        boolean hasSpace = Optional.ofNullable(all.put(file.key(), file))
+                .filter(known -> known.revision() > 0 && known.isLive(file.since()))
+                .isPresent();
+        return hasSpace ? Optional.empty() : compare(file, isAdmin, all.values());
+    }
 
-private Optional<Rejection> compare(FileRecord file, boolean isAdmin, Collection<FileRecord> all) {
+    private Optional<Rejection> compare(FileRecord file, boolean isAdmin, Collection<FileRecord> all) {
         List<FileRecord> live =
                 all.stream().filter(other -> other.isLive(file.since())).toList();
         long own = sum(live.stream().filter(other -> other.sender().equals(file.sender())));
@@ -87,7 +98,7 @@ private Optional<Rejection> compare(FileRecord file, boolean isAdmin, Collection
                             + ": delete files, or ask the operator for more space."));
         }
         if (sum(all.stream()) > most) {
-var unused = index.forgetPurged(storage);
+            var unused = index.forgetPurged(storage);
             throw new FilesUnavailableException("the space of deleted files is not free yet");
         }
         return Optional.empty();

@@ -7,7 +7,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * What the files need to know of the node's cluster.
+ * The facts about the node's cluster that files depend on.
  *
  * @param replicas the present number of replicas of the buckets
  * @param leads whether this node is the one that looks after all files

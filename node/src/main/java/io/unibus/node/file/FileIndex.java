@@ -1,14 +1,14 @@
 package io.unibus.node.file;
 
-import java.util.HashSet;
-import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueStream.Freshness;
 import io.unibus.store.kv.Deadline;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -100,11 +100,15 @@ public final class FileIndex {
         files.remove(purged.key(), purged);
     }
 
-/** Forgets the files whose deletion this node has missed, as in a long pause. Returns whether there were any. */
-boolean forgetPurged(FileStorage storage) {
-if (files.isEmpty()) { return false; }
-Set<String> stored = new HashSet<>();
-long listedThrough = storage.records().list(FileKey.PREFIX + ">", stored::add);
-return files.values().removeIf(file -> file.revision() <= listedThrough && !stored.contains(file.key().text()));
-}
+    /** Forgets the files whose deletion this node has missed, as in a long pause. Returns whether there were any. */
+    boolean forgetPurged(FileStorage storage) {
+        if (files.isEmpty()) {
+            return false;
+        }
+        Set<String> stored = new HashSet<>();
+        long listedThrough = storage.records().list(FileKey.PREFIX + ">", stored::add);
+        return files.values()
+                .removeIf(file -> file.revision() <= listedThrough
+                        && !stored.contains(file.key().text()));
+    }
 }

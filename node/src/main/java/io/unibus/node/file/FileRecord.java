@@ -100,9 +100,9 @@ record FileRecord(
         return new FileRecord(key, sender, reservation, upload, next, time, Optional.empty(), attached, revision);
     }
 
-    FileRecord completed(SealedDescriptor sealed, Instant time) {
+    FileRecord completed(SealedDescriptor given, Instant time) {
         return new FileRecord(
-                key, sender, reservation, upload, Phase.COMPLETE, time, Optional.of(sealed), attached, revision);
+                key, sender, reservation, upload, Phase.COMPLETE, time, Optional.of(given), attached, revision);
     }
 
     FileRecord attachedAt(long position) {

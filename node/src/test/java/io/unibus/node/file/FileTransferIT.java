@@ -115,8 +115,9 @@ final class FileTransferIT {
             assertThat(run("snapshot verify " + backupIn(backups).orElseThrow()))
                     .contains("1 stored files checked");
 
-            assertThat(run("migrate-to-kv --online --db DIR/second/unibus.db --cluster-key DIR/target/cluster.key --nats-url "
-                            + target.bus()))
+            assertThat(run(
+                            "migrate-to-kv --online --db DIR/second/unibus.db --cluster-key DIR/target/cluster.key --nats-url "
+                                    + target.bus()))
                     .contains("1 stored files copied and compared");
 
             new TestFiles(target.client(ALICE), room).assertWhole(1);

@@ -272,10 +272,10 @@ final class EnforcedRoutesIT {
             case "POST /rooms/{room}/rekey" -> "{\"epoch\":2,\"keys\":{}}";
             case "POST /users/{endpoint}/rename" -> "{\"handle\":\"n" + number + "\"}";
             case "PUT /rooms/{room}/files/{id}" -> "{\"size\":2,\"chunks\":1,\"keep_ms\":60000}";
-case "PUT /rooms/{room}/files/{id}/chunks/{chunk}" -> "{}";
-case "POST /rooms/{room}/files/{id}/complete" -> "{\"descriptor\":\"AA==\"}";
-case "POST /rooms/{room}/files/{id}/attach" -> "{\"position\":1}";
-case "POST /users" -> "{\"endpoint\":\"" + guest + "\",\"handle\":\"g" + number + "\"}";
+            case "PUT /rooms/{room}/files/{id}/chunks/{chunk}" -> "{}";
+            case "POST /rooms/{room}/files/{id}/complete" -> "{\"descriptor\":\"AA==\"}";
+            case "POST /rooms/{room}/files/{id}/attach" -> "{\"position\":1}";
+            case "POST /users" -> "{\"endpoint\":\"" + guest + "\",\"handle\":\"g" + number + "\"}";
             case "POST /invitations" ->
                 "{\"id\":\"" + new InvitationKey().id() + "\",\"room_id\":\"" + room + "\",\"expires_at\":\"" + expiry
                         + "\"}";

@@ -1,8 +1,9 @@
 package io.unibus.protocol.internal.file;
 
-import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
+
 /** The chunks from {@code first} through {@code last}. A file begins with chunk 0. */
 public record ChunkRange(int first, int last) {
     void writeFields(JsonWriter json) {

@@ -2,6 +2,7 @@ package io.unibus.protocol.internal.file;
 
 import io.unibus.protocol.MalformedException;
 import java.util.regex.Pattern;
+
 /** The name of a stored file in its room: 16 bytes, which mean nothing to a node. */
 public record FileId(String hex) {
     private static final Pattern FORM = Pattern.compile("[0-9a-f]{32}");

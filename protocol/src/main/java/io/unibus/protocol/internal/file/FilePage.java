@@ -1,9 +1,10 @@
 package io.unibus.protocol.internal.file;
 
-import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.JsonWriter;
 import java.util.List;
 import java.util.Optional;
+
 /**
  * Some of the complete files of a room, by ascending id.
  *
@@ -22,6 +23,8 @@ public record FilePage(List<FileStatus> files, Optional<FileId> next) {
     }
 
     public static FilePage fromJson(JsonObject json) {
-        return new FilePage(json.objects("files").stream().map(FileStatus::fromJson).toList(), json.string("next").map(FileId::new));
+        return new FilePage(
+                json.objects("files").stream().map(FileStatus::fromJson).toList(),
+                json.string("next").map(FileId::new));
     }
 }

@@ -1,11 +1,12 @@
 package io.unibus.protocol.internal.file;
 
-import io.unibus.protocol.JsonWriter;
-import java.time.Duration;
-import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.JsonObject;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.MalformedException;
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+
 /**
  * The request for the space of a new file.
  *
@@ -32,7 +33,8 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
         if ((long) chunks * CHUNK_BYTES < size || chunks > size / PLAIN_BYTES + 2) {
             throw new MalformedException("file", "the number of chunks does not fit the size");
         }
-        if (keep.filter(time -> time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(LONGEST_KEEP) > 0).isPresent()) {
+        if (keep.filter(time -> time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(LONGEST_KEEP) > 0)
+                .isPresent()) {
             throw new MalformedException("file", "a file is kept for 1 second to " + LONGEST_KEEP.toDays() + " days");
         }
         keep = keep.map(time -> time.truncatedTo(ChronoUnit.MILLIS));

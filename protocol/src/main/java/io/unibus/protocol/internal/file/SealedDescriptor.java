@@ -3,6 +3,7 @@ package io.unibus.protocol.internal.file;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import java.util.Base64;
+
 /** The name, key and hash of a file, which only members can open. It is the body of the request that completes a file. */
 public record SealedDescriptor(String base64) {
     public static final int MOST_BYTES = 4096;
