@@ -11,6 +11,7 @@ module io.unibus.client {
 
     exports io.unibus.client;
     exports io.unibus.client.call;
+    exports io.unibus.client.file;
     exports io.unibus.client.invitation;
     exports io.unibus.client.job;
     exports io.unibus.client.join;

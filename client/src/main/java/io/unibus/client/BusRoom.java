@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.file.RoomFiles;
 import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
@@ -222,6 +223,15 @@ public final class BusRoom {
      */
     public JobQueue jobs() {
         return operations.jobs(room);
+    }
+
+    /**
+     * Returns the stored files of this room.
+     *
+     * @throws ProblemException {@code room-not-encrypted}
+     */
+    public RoomFiles files() {
+        return room.files();
     }
 
     /**

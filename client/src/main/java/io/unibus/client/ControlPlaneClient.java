@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.http.FileStorage;
 import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.HistoryPage;
@@ -457,6 +458,11 @@ public final class ControlPlaneClient {
         @Override
         public QueueStorage queue(RoomId room) {
             return new HttpQueueStorage(http, room);
+}
+
+@Override
+public FileStorage files(RoomId room) {
+return new FileStorage(http, room);
         }
     }
 }

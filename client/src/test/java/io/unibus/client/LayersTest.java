@@ -43,6 +43,7 @@ final class LayersTest {
             "queue.worker",
             "queue",
             "job.history",
+"file",
             "room");
 
     private static final int MOST_FILES = 55;

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import java.nio.charset.StandardCharsets;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
@@ -157,7 +158,7 @@ final class QueueJudge implements QueueReplay.Observer {
                     check(course.isOpen || course.endPosition == frame.position(), "a job has ended twice");
                     course.outcomes.add(
                             record instanceof QueueRecord.Done done
-                                    ? QueueLog.partOf(done.result()).text()
+                                    ? new String(done.result().bytes(), StandardCharsets.UTF_8)
                                     : job.code());
                     course.isOpen = false;
                     course.endPosition = frame.position();

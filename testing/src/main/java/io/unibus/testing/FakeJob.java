@@ -279,7 +279,7 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public void reply(MessageType type, byte[] bytes) {
-        result = limited(type, bytes);
+        result = new CallPart(type, bytes.clone());
     }
 
     private static CallPart limited(MessageType type, byte[] bytes) {

@@ -75,7 +75,7 @@ final class FakesTest {
     void jobFailsWhenGivenUpOrTooLarge() {
         assertThatThrownBy(() -> new FakeJob("").run(IncomingJob::giveUp))
                 .hasFieldOrPropertyWithValue("code", "abandoned");
-        assertThatThrownBy(() -> new FakeJob("").reply("x".repeat(JobRequest.MAX_BYTES + 1)))
+        assertThatThrownBy(() -> new FakeJob("").storedStep("large", "x".repeat(JobRequest.MAX_BYTES + 1)))
                 .hasFieldOrPropertyWithValue("code", "too-large");
     }
 }

@@ -1,5 +1,7 @@
 package io.unibus.cli.call;
 
+import io.unibus.client.ClientException;
+import java.io.InputStream;
 import io.unibus.client.CallException;
 import io.unibus.client.call.IncomingCall;
 import io.unibus.client.job.IncomingJob;
@@ -61,7 +63,7 @@ final class BackendHandler {
     /** Does a job of a room with history, where a failure is permanent. */
     void work(IncomingJob job) throws IOException, InterruptedException {
         try {
-            runWhenUp(job, false).replyTo(job);
+            runWhenUp(job, false);
         } catch (BackendDownException e) {
             leave(job, e);
         } catch (CallException e) {
@@ -77,11 +79,11 @@ final class BackendHandler {
     void workInQueue(IncomingJob job) throws IOException, InterruptedException {
         ServiceTask task = ServiceTask.of(job, true);
         try {
-            runWithinGrace(job).replyTo(job);
+            runWithinGrace(job);
         } catch (JobFailureException e) {
             tell(task, e.delay().isPresent() ? "has failed in attempt " + job.attempt() : "has failed permanently", e);
             throw e;
-        } catch (CallException | IOException | InterruptedException e) {
+        } catch (ClientException | IOException | InterruptedException e) {
             if (job.isCancelled()) {
                 tell(task, "was stopped", job.cancellation().orElseThrow());
                 throw e;
@@ -95,10 +97,10 @@ final class BackendHandler {
         }
     }
 
-    private JobOutput runWithinGrace(IncomingJob job) throws IOException, InterruptedException {
+    private void runWithinGrace(IncomingJob job) throws IOException, InterruptedException {
         attempts.enter();
         try {
-            return runWhenUp(job, true);
+            runWhenUp(job, true);
         } catch (CallException e) {
             boolean wouldRecur =
                     e.code().equals(CallException.TOO_LARGE) || e.code().equals(HttpBackend.BAD_REQUEST);
@@ -116,15 +118,16 @@ final class BackendHandler {
         return failure instanceof CallException call ? call : new CallException(CallException.FAILED, text);
     }
 
-    /** Returns the result. Tries again while the backend is down, until the patience is over or the stop begins. */
-    private JobOutput runWhenUp(IncomingJob job, boolean isInQueue) throws IOException, InterruptedException {
+    /** Sets the result. Tries again while the backend is down, until the patience is over or the stop begins. */
+    private void runWhenUp(IncomingJob job, boolean isInQueue) throws IOException, InterruptedException {
         long start = System.nanoTime();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
             ServiceTask task = ServiceTask.of(job, isInQueue);
-            JobOutput result = new JobOutput();
-            try {
-                backend.run(task, result);
-                return result;
+            try (InputStream body = job.stream(); ContentSpool spool = new ContentSpool()) {
+                JobOutput result = new JobOutput(spool, isInQueue);
+                backend.run(task.withBody(body), result);
+                job.replyWith(result.content());
+                return;
             } catch (BackendDownException e) {
                 if (pause == FIRST_PAUSE_MILLIS) {
                     tell(task, "waits for at most " + patience.toSeconds() + " s", e);

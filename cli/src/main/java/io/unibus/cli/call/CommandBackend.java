@@ -1,5 +1,6 @@
 package io.unibus.cli.call;
 
+import java.util.concurrent.CompletableFuture;
 import io.unibus.client.CallException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.thread.DaemonThreads;
@@ -69,10 +70,16 @@ final class CommandBackend implements ServiceBackend {
             running.add(tree);
             try (tree) {
                 pipe.detach();
-                DaemonThreads.start(
-                        "serve-input", () -> feed(task.body(), tree.command().getOutputStream()));
+                CompletableFuture<IOException> bodyFailure = new CompletableFuture<>();
+                // A call that loses its body is cancelled anyway. The command of a job would wait for ever.
+                var unusedToo = task.job().map(job -> bodyFailure.thenRun(tree::end));
+                DaemonThreads.start("serve-input", () -> feed(task.body(), tree.command().getOutputStream(), bodyFailure));
                 boolean isComplete = new CommandOutput(tree, pipe.source(), outputPatience).copyTo(reply);
-                requireSuccess(tree.command().waitFor(), isComplete);
+                int exitCode = tree.command().waitFor();
+                if (bodyFailure.isDone()) {
+                    throw bodyFailure.join();
+                }
+                requireSuccess(exitCode, isComplete);
             } finally {
                 running.remove(tree);
             }
@@ -134,16 +141,25 @@ final class CommandBackend implements ServiceBackend {
     }
 
     /** Copies the body. Leaves the input open after a failure, or the command would take a part of the body for all of it. */
-    private static void feed(InputStream body, OutputStream input) {
+    private static void feed(InputStream body, OutputStream input, CompletableFuture<IOException> bodyFailure) {
         byte[] piece = new byte[PIECE_BYTES];
         try {
-            for (int length = body.read(piece); length >= 0; length = body.read(piece)) {
+            for (int length = read(body, piece, bodyFailure); length >= 0; length = read(body, piece, bodyFailure)) {
                 input.write(piece, 0, length);
                 input.flush();
             }
             input.close();
         } catch (IOException e) {
             log.debug("the call has ended, or its command reads no more", e);
+        }
+    }
+
+    private static int read(InputStream body, byte[] piece, CompletableFuture<IOException> failure) throws IOException {
+        try {
+            return body.read(piece);
+        } catch (IOException e) {
+            failure.complete(e);
+            throw e;
         }
     }
 

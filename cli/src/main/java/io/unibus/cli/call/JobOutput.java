@@ -1,26 +1,32 @@
 package io.unibus.cli.call;
 
-import io.unibus.client.CallException;
-import io.unibus.client.job.IncomingJob;
+import io.unibus.client.file.ContentSpool;
 import io.unibus.client.job.JobRequest;
-import java.io.ByteArrayOutputStream;
-
+import io.unibus.client.job.JobContent;
+import io.unibus.client.CallException;
+import java.io.IOException;
 /** Collects the result of a job, and fails the job as soon as that is too large. */
 final class JobOutput extends ReplyOutput {
-    private final ByteArrayOutputStream collected = new ByteArrayOutputStream();
+
+    private final ContentSpool collected;
+    private final boolean isInQueue;
+
+    JobOutput(ContentSpool collected, boolean isInQueue) {
+        this.collected = collected;
+        this.isInQueue = isInQueue;
+    }
 
     @Override
-    public void write(byte[] bytes, int offset, int length) {
-        if (length > JobRequest.MAX_BYTES - collected.size()) {
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        if (!isInQueue && length > JobRequest.MAX_BYTES - collected.size()) {
             throw new CallException(
                     CallException.TOO_LARGE,
-                    "the result of a job has at most " + JobRequest.MAX_BYTES
-                            + " bytes: print a place to fetch it from");
+                    "the result of a job has at most " + JobRequest.MAX_BYTES + " bytes in this room: use a queue");
         }
         collected.write(bytes, offset, length);
     }
 
-    void replyTo(IncomingJob job) {
-        job.reply(type(), collected.toByteArray());
+    JobContent content() {
+        return JobContent.of(type(), collected.size(), collected::open);
     }
 }

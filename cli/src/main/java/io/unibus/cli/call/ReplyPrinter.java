@@ -1,5 +1,10 @@
 package io.unibus.cli.call;
 
+import io.unibus.cli.program.FatalException;
+import io.unibus.client.job.JobContent;
+import java.io.IOException;
+import java.io.InputStream;
+import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TerminalProbe;
 import java.io.PrintStream;
@@ -29,6 +34,22 @@ public final class ReplyPrinter {
         ReplyPrinter printer = toStandardOutput();
         boolean unused = printer.print(bytes, bytes.length);
         printer.finish();
+    }
+
+    /** Writes a stream like {@link #printWhole(byte[])}, and closes it. */
+    public static void printWhole(InputStream in) {
+        ReplyPrinter printer = toStandardOutput();
+        byte[] piece = new byte[64 << 10];
+        try (in) {
+            int length = in.read(piece);
+            while (length >= 0 && printer.print(piece, length)) {
+                length = in.read(piece);
+            }
+        } catch (IOException e) {
+            throw new FatalException(ExitCode.UNEXPECTED, "the output is incomplete: " + PrintableText.of(String.valueOf(e.getMessage())), e);
+        } finally {
+            printer.finish();
+        }
     }
 
     boolean isTerminal() {

@@ -43,6 +43,7 @@ record ServiceTask(
                 call.input());
     }
 
+    /** Returns the task of a job with an empty body, since its content may need a download. */
     static ServiceTask of(IncomingJob job, boolean isInQueue) {
         return new ServiceTask(
                 job.service(),
@@ -52,7 +53,11 @@ record ServiceTask(
                 Optional.of(job),
                 isInQueue,
                 job::type,
-                new ByteArrayInputStream(job.bytes()));
+                InputStream.nullInputStream());
+    }
+
+    ServiceTask withBody(InputStream content) {
+        return new ServiceTask(service, caller, callerName, headers, job, isInQueue, bodyType, content);
     }
 
     /** Returns its kind and its caller, for the operator. */

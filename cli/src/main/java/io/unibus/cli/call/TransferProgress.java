@@ -1,5 +1,7 @@
 package io.unibus.cli.call;
 
+import io.unibus.client.file.FileProgress;
+import java.util.function.Function;
 import io.unibus.cli.terminal.ExitWaits;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.io.PrintWriter;
@@ -9,10 +11,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Shows the bytes of a call in one line of a terminal, once it has moved a megabyte. Only its own thread prints, so a stopped
+ * Shows the bytes of a call or a file in one line of a terminal, once it has moved a megabyte. Only its own thread prints, so a stopped
  * terminal does not delay the call. Thread-safe.
  */
-final class TransferProgress implements AutoCloseable {
+public final class TransferProgress implements FileProgress, AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(500);
     private static final double MEGABYTE = 1e6;
 
@@ -24,8 +26,21 @@ final class TransferProgress implements AutoCloseable {
 
     /** @param total the length of the body; 0 if unknown */
     void showOn(PrintWriter terminal, long total) {
+        start(terminal, took -> line(sent.get(), total, received.get(), took));
+    }
+
+    public void showFileOn(PrintWriter terminal, long size) {
+        start(terminal, took -> String.format(Locale.ROOT, "%.1f of %.1f MB, %d %%", sent.get() / MEGABYTE, size / MEGABYTE, 100 * sent.get() / size));
+    }
+
+    @Override
+    public void moved(long done, long total) {
+        sent.set(done);
+    }
+
+    private void start(PrintWriter terminal, Function<Duration, String> text) {
         isStarted = true;
-        DaemonThreads.start("progress", () -> show(terminal, total));
+        DaemonThreads.start("progress", () -> show(terminal, text));
     }
 
     void sent(int bytes) {
@@ -36,12 +51,12 @@ final class TransferProgress implements AutoCloseable {
         received.addAndGet(bytes);
     }
 
-    private void show(PrintWriter terminal, long total) {
+    private void show(PrintWriter terminal, Function<Duration, String> text) {
         long start = System.nanoTime();
         int width = 0;
         for (ExitWaits.await(stopped, INTERVAL); stopped.getCount() > 0; ExitWaits.await(stopped, INTERVAL)) {
             if (sent.get() + received.get() >= MEGABYTE) {
-                String line = line(sent.get(), total, received.get(), Duration.ofNanos(System.nanoTime() - start));
+                String line = text.apply(Duration.ofNanos(System.nanoTime() - start));
                 width = Math.max(width, line.length());
                 terminal.print("\r" + line + " ".repeat(width - line.length()));
                 terminal.flush();

@@ -1,5 +1,8 @@
 package io.unibus.cli.job;
 
+import io.unibus.client.job.JobContent;
+import io.unibus.client.file.ContentSpool;
+import java.util.function.Consumer;
 import io.unibus.cli.call.StandardInput;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.HeaderOption;
@@ -19,8 +22,8 @@ import picocli.CommandLine.Option;
 
 /** The options that {@code job submit} and {@code job schedule} share. */
 final class JobOptions {
-    static final String TOO_LONG = "a job has at most " + JobRequest.MAX_BYTES
-            + " bytes: submit a place to fetch them from, or use `unibus call`";
+    static final String TOO_LONG = "a line has at most " + JobRequest.MAX_BYTES
+            + " bytes: submit it without --lines";
 
     @Option(
             names = "--priority",
@@ -79,17 +82,15 @@ final class JobOptions {
         return request;
     }
 
-    /** Sets the content to the words, or to standard input if there are none. */
-    static JobRequest withBody(JobRequest request, List<String> words, PrintWriter err) {
+    /** Runs an action with a request whose content is the words, or standard input if there are none. */
+    static void withBody(JobRequest request, List<String> words, PrintWriter err, Consumer<JobRequest> action) {
         if (!words.isEmpty()) {
-            return request.text(String.join(" ", words));
+            action.accept(request.text(String.join(" ", words)));
+            return;
         }
-        try {
-            byte[] body = StandardInput.open(err).readNBytes(JobRequest.MAX_BYTES + 1);
-            if (body.length > JobRequest.MAX_BYTES) {
-                throw new FatalException(ExitCode.USAGE, TOO_LONG);
-            }
-            return request.bytes(MessageType.BYTES, body);
+        try (ContentSpool spool = new ContentSpool()) {
+            StandardInput.open(err).transferTo(spool);
+            action.accept(request.content(JobContent.of(MessageType.BYTES, spool.size(), spool::open)));
         } catch (IOException e) {
             throw unreadable(e);
         }

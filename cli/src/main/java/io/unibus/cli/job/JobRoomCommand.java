@@ -1,5 +1,7 @@
 package io.unibus.cli.job;
 
+import io.unibus.gateway.view.FileViews;
+import io.unibus.gateway.json.JsonMap;
 import io.unibus.cli.call.BusRoomCommand;
 import io.unibus.cli.call.ReplyPrinter;
 import io.unibus.cli.program.ExitCode;
@@ -52,14 +54,14 @@ abstract class JobRoomCommand extends BusRoomCommand {
         JobResult result = await(job, timeout);
         if (asJson) {
             // The output of a command has no type, so any valid text is shown as text.
-            printJson(new Content(MessageType.TEXT, result.bytes())
-                    .toJson()
+            JsonMap content = FileViews.reference(result.content()).orElseGet(() -> new Content(MessageType.TEXT, result.bytes()).toJson());
+printJson(content
                     .with("type", result.type().value())
                     .with("id", job.id())
                     .with("worker", result.worker().nkey())
                     .with("attempt", result.attempt()));
         } else {
-            ReplyPrinter.printWhole(result.bytes());
+            ReplyPrinter.printWhole(result.stream());
         }
     }
 

@@ -70,9 +70,14 @@ final class JobScheduleCommand extends JobRoomCommand {
     @Override
     protected void run(Identity identity, ControlPlaneClient client) {
         JobRequest empty = jobOptions.requestTo(service);
-        JobRequest request = words.isEmpty() && TerminalProbe.isTerminal(TerminalProbe.INPUT)
-                ? empty
-                : JobOptions.withBody(empty, words, err());
+        if (words.isEmpty() && TerminalProbe.isTerminal(TerminalProbe.INPUT)) {
+            store(identity, empty);
+        } else {
+            JobOptions.withBody(empty, words, err(), request -> store(identity, request));
+        }
+    }
+
+    private void store(Identity identity, JobRequest request) {
         withJobs(identity, jobs -> {
             JobSchedule schedule = jobs.schedule(name, cron, zone, request);
             if (json.isSet()) {

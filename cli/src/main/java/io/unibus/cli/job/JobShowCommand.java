@@ -58,7 +58,7 @@ final class JobShowCommand extends JobRoomCommand {
         JobRequest request = job.request()
                 .orElseThrow(() -> new CallException(
                         CallException.EXPIRED, "job " + job.id() + " has ended, and the queue no longer has its body"));
-        ReplyPrinter.printWhole(request.body().bytes());
+        ReplyPrinter.printWhole(request.content().stream());
     }
 
     private static TextTable summary(JobInfo job, String state) {

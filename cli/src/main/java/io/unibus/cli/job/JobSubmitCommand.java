@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Store a job, and print its id. No worker needs to be present.",
             "",
-            "The body is TEXT, or else standard input, of at most 896 KiB. Each member of the room can read it."
+            "The body is TEXT, or else standard input. More than 896 KiB need a queue. Each member of the room can read it."
                     + " If the queue is full, the exit code is 75."
         },
         footer = {
@@ -105,11 +105,15 @@ final class JobSubmitCommand extends JobRoomCommand {
         refuseIf(
                 lines && key != null && key.length() > LineSubmitter.LONGEST_KEY,
                 "with --lines, --key has at most " + LineSubmitter.LONGEST_KEY + " characters");
-        JobRequest request = lines ? request() : JobOptions.withBody(request(), words, err());
+        JobRequest request = request();
         if (at != null && at.isBefore(Clock.systemUTC().instant())) {
             notices().tell("--at " + at + " has passed, so the job is due at once");
         }
-        withJobs(identity, lines ? jobs -> submitLines(jobs, request) : jobs -> submit(jobs, request));
+        if (lines) {
+withJobs(identity, jobs -> submitLines(jobs, request));
+} else {
+JobOptions.withBody(request, words, err(), whole -> withJobs(identity, jobs -> submit(jobs, whole)));
+}
     }
 
     private void refuseIf(boolean isWrong, String reason) {

@@ -74,7 +74,12 @@ public interface IncomingJob {
 
     /** Sets the result to the content of a local file, which may be deleted once this method has returned. */
     default void replyFile(MessageType type, Path file) {
-        reply(type, JobContent.of(type, file).bytes());
+        replyWith(JobContent.of(type, file));
+    }
+
+    /** Sets the result to any content, like {@link #reply(MessageType, byte[])}. */
+    default void replyWith(JobContent content) {
+        reply(content.type(), content.bytes());
     }
 
     /** Returns the headers of the request, by their names in lower case. */

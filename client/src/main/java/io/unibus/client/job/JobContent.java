@@ -1,5 +1,7 @@
 package io.unibus.client.job;
 
+import io.unibus.client.ClientException;
+import io.unibus.client.internal.text.LocalFiles;
 import io.unibus.protocol.frame.MessageType;
 import java.io.UncheckedIOException;
 import java.io.IOException;
@@ -28,7 +30,7 @@ public final class JobContent {
 
     /** Returns a content in memory. The array is not copied. */
     public static JobContent of(MessageType type, byte[] bytes) {
-        return new JobContent(type, bytes.length, Optional.empty(), () -> new ByteArrayInputStream(bytes));
+        return of(type, bytes.length, () -> new ByteArrayInputStream(bytes));
     }
 
     /**
@@ -37,28 +39,17 @@ public final class JobContent {
      * @throws UncheckedIOException when it is no regular file
      */
     public static JobContent of(MessageType type, Path file) {
-        try {
-            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-            if (!attributes.isRegularFile()) {
-                throw new IOException(file + " is no regular file");
-            }
-            return new JobContent(type, attributes.size(), Optional.empty(), () -> open(file));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return of(type, LocalFiles.sizeOf(file), () -> LocalFiles.open(file));
+    }
+
+    /** Returns a content that a source opens anew at each call, always with the same bytes. */
+    public static JobContent of(MessageType type, long size, Supplier<InputStream> source) {
+        return new JobContent(type, size, Optional.empty(), source);
     }
 
     /** Returns the content of a stored file. The source opens it anew at each call. */
     public static JobContent stored(MessageType type, long size, String fileId, Supplier<InputStream> source) {
         return new JobContent(type, size, Optional.of(fileId), source);
-    }
-
-    private static InputStream open(Path file) {
-        try {
-            return Files.newInputStream(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     public MessageType type() {
@@ -96,7 +87,7 @@ public final class JobContent {
             }
             return bytes;
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw e.getCause() instanceof ClientException cause ? cause : new UncheckedIOException(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.node.cli;
 
+import io.unibus.cli.file.FileCommand;
 import io.unibus.cli.call.CallCommand;
 import io.unibus.cli.call.ServeCommand;
 import io.unibus.cli.call.WhoCommand;
@@ -96,6 +97,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             RoomCommand.class,
             SendCommand.class,
             ListenCommand.class,
+FileCommand.class,
             ChatCommand.class,
             ServeCommand.class,
             CallCommand.class,

@@ -110,8 +110,8 @@ public final class ClusterHttp {
     }
 
     /** Sends a write that may be carried out twice, so that the next node is also tried when its outcome is unknown. */
-    byte[] postRepeatable(String path, String mediaType, byte[] body) {
-        return tryNodes(node -> node.repeatable("POST", path, body, mediaType).body());
+    byte[] sendRepeatable(String method, String path, String mediaType, byte[] body) {
+        return tryNodes(node -> node.repeatable(method, path, body, mediaType).body());
     }
 
     public void delete(String path, byte[] json) {

@@ -33,4 +33,7 @@ public interface ControlPlane {
 
     /** Returns the storage of a queue, without a request. */
     QueueStorage queue(RoomId room);
+
+    /** Returns the storage of a room's files, without a request. */
+    FileStorage files(RoomId room);
 }

@@ -113,7 +113,7 @@ public final class HttpQueueStorage implements QueueStorage {
             byte[] bytes = new byte[upload.lengthOf(part)];
             rest.get(bytes);
             String target = path + "/checkpoints?upload=" + upload.id() + "&size=" + upload.size() + "&part=" + part;
-            var unused = transfer(part, () -> http.postRepeatable(target, CheckpointUpload.MEDIA_TYPE, bytes));
+            var unused = transfer(part, () -> http.sendRepeatable("POST", target, CheckpointUpload.MEDIA_TYPE, bytes));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job;
 
+import io.unibus.client.internal.queue.record.QueueContent;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
@@ -19,13 +20,13 @@ public final class HandlerRun {
     /** The ends of a run that was not cancelled. */
     public sealed interface Outcome {}
 
-    public record Replied(CallPart result) implements Outcome {}
+    public record Replied(QueueContent result) implements Outcome {}
 
     /** A failure, with the code and the text that other members see. */
     public record Threw(String code, String text, Throwable thrown) implements Outcome {}
 
     @GuardedBy("this")
-    private CallPart result = new CallPart(MessageType.TEXT, new byte[0]);
+    private QueueContent result = new QueueContent(MessageType.TEXT, new byte[0]);
 
     @GuardedBy("this")
     private @Nullable Thread thread;
@@ -82,13 +83,17 @@ public final class HandlerRun {
             throw new CallException(
                     CallException.TOO_LARGE,
                     "the result or the step has " + bytes.length + " bytes, more than " + JobRecord.MAX_CONTENT_BYTES
-                            + ": reply with a place to fetch it from");
+                            + ": store it as a file, and use its id");
         }
         return bytes.clone();
     }
 
-    public synchronized void reply(MessageType type, byte[] bytes) {
-        result = new CallPart(type, copyOfValue(bytes));
+    public synchronized void reply(QueueContent content) {
+        result = content;
+    }
+
+    public synchronized QueueContent result() {
+        return result;
     }
 
     /** Interrupts the handler once, or keeps it from starting. */

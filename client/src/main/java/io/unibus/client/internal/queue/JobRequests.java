@@ -1,5 +1,7 @@
 package io.unibus.client.internal.queue;
 
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.queue.log.QueueFiles;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.JobTerms;
@@ -26,7 +28,7 @@ final class JobRequests {
                 request.group().orElse(""));
     }
 
-    static QueueRecord.Submit toRecord(JobRequest request, Instant now) {
+    static QueueRecord.Submit toRecord(JobRequest request, QueueContent content, Instant now) {
         long due = request.at()
                 .or(() -> request.delay().map(now::plus))
                 .filter(now::isBefore)
@@ -38,14 +40,13 @@ final class JobRequests {
                 request.timeLimit().orElse(Duration.ZERO).toMillis(),
                 request.backoff().orElse(DEFAULT_BACKOFF).toMillis(),
                 request.headers(),
-                new QueueContent(request.body().type(), request.body().bytes()));
+                content);
     }
 
-    static JobRequest fromRecord(QueueRecord.Submit record) {
+    static JobRequest fromRecord(QueueRecord.Submit record, QueueFiles files) {
         JobTerms terms = record.terms();
-        CallPart body = QueueLog.partOf(record.content());
         JobRequest request = JobRequest.to(terms.service())
-                .bytes(body.type(), body.bytes())
+                .content(files.contentOf(record.content(), JobWaits.PATIENCE))
                 .lease(Duration.ofMillis(terms.leaseMillis()))
                 .attempts(terms.attempts())
                 .priority(terms.priority())

@@ -104,7 +104,7 @@ final class QueueHandle implements JobHandle {
                         "job " + id,
                         results::isReading)
                 .flatMap(signed -> QueueLog.submissionOf(known, signed))
-                .map(JobRequests::fromRecord);
+                .map(record -> JobRequests.fromRecord(record, log.files()));
     }
 
     @Override

@@ -134,11 +134,11 @@ final class QueueResults implements LedgerObserver {
         }
     }
 
-    private static JobResult toResult(LedgerJob job, Optional<FrameCache.SignedRecord> found) {
+    private JobResult toResult(LedgerJob job, Optional<FrameCache.SignedRecord> found) {
         if (found.isPresent()
                 && found.get().record() instanceof QueueRecord.Done done
                 && done.job().equals(job.id())) {
-            return new JobResult(found.get().sender(), job.attempts(), QueueLog.partOf(done.result()));
+            return new JobResult(found.get().sender(), job.attempts(), log.files().contentOf(done.result(), JobWaits.PATIENCE));
         }
         throw trimmed(job);
     }

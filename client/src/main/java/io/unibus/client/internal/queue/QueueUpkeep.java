@@ -20,6 +20,9 @@ import java.util.function.BooleanSupplier;
 final class QueueUpkeep implements LedgerObserver {
     private static final long INTERVAL = Duration.ofSeconds(10).toNanos();
 
+    /** The least time between two cuts that only free files. */
+    private static final long FILE_SWEEP_MILLIS = 60_000;
+
     private final QueueLog log;
     private final LiveLedger live;
     private final CheckpointKeeper keeper;
@@ -93,7 +96,7 @@ final class QueueUpkeep implements LedgerObserver {
         long age = log.host().policy().maxAge().toMillis();
         synchronized (live) {
             boolean isDue =
-                    uncutSince < now - age / 4 || live.state().oldestEnd().orElse(now) < now - age - age / 10;
+                    uncutSince < now - age / 4 || live.state().oldestEnd().orElse(now) < now - age - age / 10 || (uncutSince < now - FILE_SWEEP_MILLIS && log.files().hasUnneeded());
             if (isDue && sweep.map(PendingWrite::isOver).orElse(true)) {
                 sweep = Optional.of(log.writer().write(new QueueRecord.Sweep()));
             }

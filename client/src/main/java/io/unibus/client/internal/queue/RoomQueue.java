@@ -1,5 +1,9 @@
 package io.unibus.client.internal.queue;
 
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.QueueFiles;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
@@ -75,7 +79,7 @@ public final class RoomQueue implements JobEngine {
                 writer,
                 new FrameCache(host, live, frames),
                 new EndedJobs(host, live, frames, checkpoints),
-                frames.members());
+                new QueueFiles(host, live, writer.id()), frames.members());
         this.keeper = new CheckpointKeeper(host, live, reader, writer, checkpoints);
         this.workers = new QueueWorkers(log);
         this.results = new QueueResults(log);
@@ -85,7 +89,7 @@ public final class RoomQueue implements JobEngine {
         // written.
         live.observe(List.of(
                 log.records(),
-                log.ended(),
+                log.ended(), log.files(),
                 results,
                 workers,
                 new LeaseWatch(log, job -> workers.worksOn(job.source()) || results.isAwaited(job)),
@@ -135,13 +139,29 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public JobHandle submit(JobRequest request) {
-        PendingWrite write = PendingWrite.of(recordOf(request));
-        awaitStart();
-        return handleOf(request, log.writer().writeAndAwait(write).get(0));
+        QueueRecord.Submit record = recordOf(request);
+        return handleOf(request, write(record, record.content()));
     }
 
+    /** Writes a record, and deletes the file of its content if that is certainly not needed. */
+    private PendingWrite.Effect write(QueueRecord record, QueueContent content) {
+        PendingWrite write = PendingWrite.of(record);
+        awaitStart();
+        PendingWrite.Effect effect = log.writer().writeAndAwait(write).get(0);
+        if (effect.verdict().kind() != RecordVerdict.Kind.APPLIED) {
+            log.files().discard(content);
+        }
+        return effect;
+    }
+
+    /** Returns the record of a job, after it has uploaded a large content. */
     private QueueRecord.Submit recordOf(JobRequest request) {
-        return JobRequests.toRecord(request, log.host().runtime().instant());
+        QueueContent content = log.files().store(request.content(), JobWaits.PATIENCE);
+        return JobRequests.toRecord(request, content, log.host().runtime().instant());
+    }
+
+    private static boolean isSmall(JobRequest request) {
+        return !QueueFiles.needsFile(request.content());
     }
 
     @Override
@@ -149,17 +169,21 @@ public final class RoomQueue implements JobEngine {
         List<JobRequest> all = List.copyOf(requests);
         // Only its headers can make a job too large, which must show before the first is stored.
         all.stream()
-                .filter(request -> !request.headers().isEmpty())
+                .filter(request -> isSmall(request) && !request.headers().isEmpty())
                 .map(this::recordOf)
                 .forEach(PendingWrite::of);
         List<JobHandle> accepted = new ArrayList<>();
         try {
             awaitStart();
             while (accepted.size() < all.size()) {
+                if (!isSmall(all.get(accepted.size()))) {
+                    accepted.add(submit(all.get(accepted.size())));
+                    continue;
+                }
                 PendingWrite write = new PendingWrite();
                 int bytes = log.writer().sharedBytes();
                 int next = accepted.size();
-                while (next < all.size() && write.offer(recordOf(all.get(next)), bytes)) {
+                while (next < all.size() && isSmall(all.get(next)) && write.offer(recordOf(all.get(next)), bytes)) {
                     next++;
                 }
                 log.writer()
@@ -285,10 +309,9 @@ public final class RoomQueue implements JobEngine {
         Instant first = CronLine.parse(QueueLimits.requireName("cron", cron), zone.getId())
                 .after(now)
                 .orElseThrow(() -> new MalformedException("cron", "the line never ticks again"));
-        QueueRecord.Schedule record =
-                new QueueRecord.Schedule(name, cron, zone.getId(), JobRequests.toRecord(request.at(first), now));
-        awaitStart();
-        QueueRefusals.write(log, record);
+        QueueContent content = log.files().store(request.content(), JobWaits.PATIENCE);
+        QueueRecord.Schedule record = new QueueRecord.Schedule(name, cron, zone.getId(), JobRequests.toRecord(request.at(first), content, now));
+        boolean unused = QueueRefusals.isApplied(log, write(record, content).verdict());
         return atEnd(state -> Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))
                 .orElseThrow(() ->
                         new OutcomeUnknownException("the schedule was stored, and a member has removed it at once"));
@@ -321,7 +344,7 @@ public final class RoomQueue implements JobEngine {
     @Override
     public boolean isIdle() {
         synchronized (live) {
-            return live.isClosed() || (workers.isIdle() && log.writer().isIdle() && keeper.isIdle());
+            return live.isClosed() || (workers.isIdle() && log.writer().isIdle() && keeper.isIdle() && log.files().isIdle());
         }
     }
 

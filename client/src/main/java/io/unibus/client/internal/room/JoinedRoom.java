@@ -1,5 +1,7 @@
 package io.unibus.client.internal.room;
 
+import io.unibus.client.internal.file.FileContext;
+import io.unibus.client.internal.file.FileEngine;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.ClientException;
@@ -58,6 +60,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private final AtomicReference<@Nullable RoomCalls> calls = new AtomicReference<>();
     private final AtomicReference<@Nullable JobEngine> jobs = new AtomicReference<>();
     private final AtomicReference<@Nullable ClientException> closed = new AtomicReference<>();
+private final AtomicReference<@Nullable FileEngine> files = new AtomicReference<>();
     private final AtomicBoolean finished = new AtomicBoolean();
 
     /**
@@ -133,7 +136,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 throw withoutHistory();
             }
             JobEngine begun = room.policy().isQueue()
-                    ? new RoomQueue(new LaneQueueHost(known, messages, client, this::calls, this::failed))
+                    ? new RoomQueue(new LaneQueueHost(known, messages, client, this::calls, files(), this::failed))
                     : historyJobs(known);
             if (jobs.compareAndSet(null, begun)) {
                 messages.attach(begun.follower());
@@ -142,6 +145,19 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
             }
         }
         return Objects.requireNonNull(jobs.get());
+    }
+
+    /**
+     * Returns the files of this room.
+     *
+     * @throws ProblemException {@code room-not-encrypted}
+     */
+    public FileEngine files() {
+        if (files.get() == null) {
+            FileContext context = new FileContext(client.runtime(), epochs.orElseThrow(this::notEncrypted), client.signer(), client.control().files(room.roomId()), () -> messages.permittedLink().isPresent(), this::publish, this::closeReason);
+            files.compareAndSet(null, new FileEngine(context));
+        }
+        return Objects.requireNonNull(files.get());
     }
 
     private JobEngine historyJobs(RoomEpochs known) {
@@ -183,7 +199,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
                 409,
                 "room-not-encrypted",
                 "Room " + room.subject()
-                        + " has no encryption, so nobody can tell who calls or answers. Calls, presence"
+                        + " has no encryption, so nobody can tell who calls or answers. Calls, presence, files"
                         + " and jobs need an encrypted room; in this one, use the requests of a NATS client.");
     }
 
@@ -355,6 +371,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private void finish() {
         if (finished.compareAndSet(false, true)) {
             messages.finish();
+Optional.ofNullable(files.get()).ifPresent(FileEngine::close);
             epochs.ifPresent(RoomEpochs::close);
         }
     }

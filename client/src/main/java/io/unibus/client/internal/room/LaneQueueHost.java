@@ -1,5 +1,6 @@
 package io.unibus.client.internal.room;
 
+import io.unibus.client.internal.queue.log.HeldFiles;
 import io.unibus.client.Receipt;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.call.RoomCalls;
@@ -22,6 +23,7 @@ final class LaneQueueHost implements QueueHost {
     private final ClientParts client;
     private final Supplier<RoomCalls> calls;
     private final Consumer<Throwable> onFailure;
+private final HeldFiles files;
     private final HistoryPages pages;
     private final QueueStorage storage;
 
@@ -29,11 +31,12 @@ final class LaneQueueHost implements QueueHost {
             RoomEpochs epochs,
             RoomLane lane,
             ClientParts client,
-            Supplier<RoomCalls> calls,
+            Supplier<RoomCalls> calls, HeldFiles files,
             Consumer<Throwable> onFailure) {
         this.epochs = epochs;
         this.lane = lane;
         this.client = client;
+this.files = files;
         this.calls = calls;
         this.onFailure = onFailure;
         this.pages = new HistoryPages(client.control()::history, epochs.room());
@@ -66,7 +69,12 @@ final class LaneQueueHost implements QueueHost {
     }
 
     @Override
-    public LaneReports reports() {
+    public HeldFiles files() {
+return files;
+}
+
+@Override
+public LaneReports reports() {
         return lane.reports();
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.bus;
 
+import io.unibus.client.internal.http.FileStorage;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.HistoryPage;
@@ -108,5 +109,10 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     @Override
     public QueueStorage queue(RoomId room) {
         throw new UnsupportedOperationException("these nodes have no queues");
+}
+
+@Override
+public FileStorage files(RoomId room) {
+throw new UnsupportedOperationException("these nodes have no files");
     }
 }

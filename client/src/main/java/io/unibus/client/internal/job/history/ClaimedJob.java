@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job.history;
 
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.job.IncomingJob;
@@ -58,7 +59,7 @@ record ClaimedJob(RecordOrigin origin, JobRecord.Job job, int attempt, HandlerRu
 
     @Override
     public void reply(MessageType type, byte[] bytes) {
-        run.reply(type, bytes);
+        run.reply(new QueueContent(type, HandlerRun.copyOfValue(bytes)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job.history;
 
+import io.unibus.client.internal.queue.record.QueueContent;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.InstanceInfo;
@@ -112,7 +113,7 @@ final class JobWorkers {
                 byte[] text = error.text().getBytes(StandardCharsets.UTF_8);
                 return new JobRecord.Done(job.id(), lease.ticket(), Optional.of(error.code()), MessageType.TEXT, text);
             }
-            CallPart result = ((HandlerRun.Replied) outcome).result();
+            QueueContent result = ((HandlerRun.Replied) outcome).result();
             return new JobRecord.Done(job.id(), lease.ticket(), Optional.empty(), result.type(), result.bytes());
         }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.job.history;
 
+import io.unibus.protocol.MalformedException;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
@@ -189,7 +190,7 @@ public final class RoomJobs implements JobEngine {
         CompletableFuture<JobEntry> own = new CompletableFuture<>();
         Optional<CompletableFuture<JobEntry>> earlier = submitOnce(request, key, own);
         CompletableFuture<JobEntry> submission = earlier.orElse(own);
-        int bytes = request.body().bytes().length;
+        int bytes = (int) request.content().size();
         if (!JobWaits.awaitWrite(
                 parts.runtime(), submission, bytes, () -> history.liveSince().isPresent())) {
             throw notConfirmed("no node has confirmed it, and this client goes on trying");
@@ -199,6 +200,9 @@ public final class RoomJobs implements JobEngine {
 
     /** Refuses what the records of a history cannot express. */
     private static void refuseQueueOptions(JobRequest request) {
+        if (request.content().size() > JobRequest.MAX_BYTES) {
+            throw new MalformedException("job", "a job has at most " + JobRequest.MAX_BYTES + " bytes in this room: use a queue, which stores larger ones as files");
+        }
         refuseIf(request.delay().isPresent() || request.at().isPresent(), "delayed jobs");
         refuseIf(request.priority() != 0, "priorities");
         refuseIf(request.group().isPresent(), "groups");
@@ -236,8 +240,8 @@ public final class RoomJobs implements JobEngine {
                 request.lease(),
                 request.attempts(),
                 request.key(),
-                request.body().type(),
-                request.body().bytes());
+                request.content().type(),
+                request.content().bytes());
         long ticket = job.ticket();
         synchronized (ledger) {
             Optional<CompletableFuture<JobEntry>> earlier = key.flatMap(this::submissionOf);

@@ -130,7 +130,7 @@ public final class LedgerState {
     }
 
     /** Returns the ids of the stored files that it needs, ascending. */
-    List<String> files() {
+    public List<String> files() {
         Set<String> files = new TreeSet<>();
         Consumer<Optional<QueueId>> add = file -> file.ifPresent(id -> files.add(id.toString()));
         schedules

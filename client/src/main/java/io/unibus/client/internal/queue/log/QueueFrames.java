@@ -83,7 +83,7 @@ public final class QueueFrames implements AutoCloseable {
         }
     }
 
-    OpenedFrame open(byte[] bytes, long arrivedAt) throws FrameRefusedException {
+    public OpenedFrame open(byte[] bytes, long arrivedAt) throws FrameRefusedException {
         SealedFrame frame = SealedFrame.parse(bytes);
         FrameHeader header = frame.header();
         KnownChain chain = epochs.chain();

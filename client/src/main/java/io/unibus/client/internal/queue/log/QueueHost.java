@@ -27,6 +27,8 @@ public interface QueueHost {
 
     QueueStorage storage();
 
+    HeldFiles files();
+
     LaneReports reports();
 
     /** Appends a message to the log. Blocks while the outbox is full. */

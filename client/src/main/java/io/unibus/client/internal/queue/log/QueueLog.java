@@ -14,16 +14,8 @@ public record QueueLog(
         QueueReader reader,
         QueueWriter writer,
         FrameCache records,
-        EndedJobs ended,
+        EndedJobs ended, QueueFiles files,
         QueueMembers members) {
-    /** Returns a content for the program. One that is a stored file is {@code too-large} for this version. */
-    public static CallPart partOf(QueueContent content) {
-        if (content.file().isPresent()) {
-            throw new CallException(CallException.TOO_LARGE, "the content is a stored file: use a newer unibus");
-        }
-        return new CallPart(content.type(), content.bytes());
-    }
-
     /** Returns the options and the content of a job, if the record is the one that the ledger describes. */
     public static Optional<QueueRecord.Submit> submissionOf(LedgerJob job, FrameCache.SignedRecord signed) {
         QueueRecord record = signed.record();

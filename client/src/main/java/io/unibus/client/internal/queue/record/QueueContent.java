@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * The content of a job, a step or a result. The array is not copied.
  *
- * @param file the stored file that the bytes describe; this version writes none
+ * @param file the stored file that holds the content; the bytes are then its size, as a number
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record QueueContent(MessageType type, byte[] bytes, Optional<QueueId> file) {

@@ -252,10 +252,12 @@ final class QueueAttempt {
                 decide(new QueueRecord.Done(
                         job.id(),
                         token,
-                        new QueueContent(
-                                replied.result().type(), replied.result().bytes())));
+                        replied.result()));
             } else if (end.orElse(null) instanceof HandlerRun.Threw threw) {
                 decide(failure(threw.code(), threw.text(), delayAfter(threw)));
+            }
+            if (!(outcome.orElse(null) instanceof QueueRecord.Done)) {
+                log.files().discard(run.result());
             }
         }
         live.wake();

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.worker;
 
+import io.unibus.client.job.JobContent;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.OutcomeUnknownException;
@@ -69,12 +70,8 @@ final class QueuedJob implements IncomingJob {
             QueueLog log, QueueAttempt attempt, Optional<FrameCache.SignedRecord> found, JobHandler handler) {
         QueueRecord.Submit record = found.flatMap(signed -> QueueLog.submissionOf(attempt.job, signed))
                 .orElse(null);
-        if (record == null || record.content().file().isPresent()) {
-            CallException missing = record == null
-                    ? missing("the signed record of job " + attempt.job.id())
-                    : new CallException(
-                            QueueAttempt.CONTENT_MISSING,
-                            "the content of the job is a stored file: upgrade its workers");
+        if (record == null) {
+            CallException missing = missing("the signed record of job " + attempt.job.id());
             log.host().reports().handlerFailed(missing);
             return Optional.of(new HandlerRun.Threw(missing.code(), missing.getMessage(), missing));
         }
@@ -125,7 +122,13 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public byte[] bytes() {
-        return record.content().bytes().clone();
+        return content().bytes();
+    }
+
+    /** {@inheritDoc} Transfers wait through an outage, since the end of the attempt interrupts them. */
+    @Override
+    public JobContent content() {
+        return log.files().contentOf(record.content(), JobWaits.FOR_EVER);
     }
 
     @Override
@@ -155,7 +158,14 @@ final class QueuedJob implements IncomingJob {
 
     @Override
     public void reply(MessageType type, byte[] bytes) {
-        attempt.run.reply(type, bytes);
+        replyWith(JobContent.of(type, bytes));
+    }
+
+    @Override
+    public void replyWith(JobContent content) {
+        if (!attempt.decided().isDone()) {
+            attempt.run.reply(log.files().store(content, JobWaits.FOR_EVER));
+        }
     }
 
     @Override
@@ -176,10 +186,14 @@ final class QueuedJob implements IncomingJob {
                     if (found instanceof QueueRecord.Step stored
                             && stored.job().equals(job.id())
                             && stored.name().equals(name)) {
-                        return QueueLog.partOf(stored.value());
+                        return partOf(stored.value());
                     }
                     throw missing("a step of job " + job.id());
                 });
+    }
+
+    private CallPart partOf(QueueContent value) {
+        return new CallPart(value.type(), log.files().contentOf(value, JobWaits.FOR_EVER).bytes());
     }
 
     /** Returns the stored steps. While the ledger begins anew it waits, since an older state would have a step run twice. */
@@ -210,7 +224,7 @@ final class QueuedJob implements IncomingJob {
             if (stepsSoFar().size() >= QueueLimits.MOST_STEPS) {
                 throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
-            stored = write(step) ? Optional.of(QueueLog.partOf(step.value())) : findStep(name);
+            stored = write(step) ? Optional.of(partOf(step.value())) : findStep(name);
         }
         return stored.get();
     }

@@ -1,0 +1,10 @@
+package io.unibus.client.file;
+
+/** Receives the progress of a transfer, on the thread that waits for it. */
+@FunctionalInterface
+public interface FileProgress {
+    FileProgress NONE = (done, total) -> {};
+
+    /** Reports bytes, including those of the transfer that was resumed. */
+    void moved(long done, long total);
+}

@@ -1,0 +1,28 @@
+package io.unibus.client.internal.file;
+
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import java.util.function.Supplier;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import java.util.concurrent.CompletableFuture;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.client.internal.chain.RoomEpochs;
+import java.util.function.BooleanSupplier;
+import io.unibus.client.ClientException;
+import io.unibus.client.internal.http.FileStorage;
+import java.util.Optional;
+import java.util.function.Function;
+import io.unibus.client.Receipt;
+/**
+ * The room around its files.
+ *
+ * @param maySeal returns whether the room's key is certain; if not, has the chain fetched
+ * @param closeReason returns why the room is no longer used
+ */
+public record FileContext(
+        ClientRuntime runtime,
+        RoomEpochs epochs,
+        EncryptedRoomCodec.FrameSigner signer,
+        FileStorage storage,
+        BooleanSupplier maySeal,
+        Function<FrameMessage, CompletableFuture<Receipt>> publish,
+        Supplier<Optional<ClientException>> closeReason) {}

@@ -1,0 +1,176 @@
+package io.unibus.client.internal.file;
+
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.client.internal.queue.log.HeldFiles;
+import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import io.unibus.client.file.FileNotice;
+import io.unibus.client.job.JobContent;
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.Path;
+import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.JsonWriter;
+import java.util.Comparator;
+import java.util.Collections;
+import io.unibus.client.file.RoomFiles;
+import java.io.IOException;
+import java.util.regex.Pattern;
+import io.unibus.protocol.internal.file.FileReservation;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.protocol.internal.file.FileStatus;
+import java.io.InputStream;
+import io.unibus.client.file.FileProgress;
+import io.unibus.client.OutcomeUnknownException;
+import java.util.List;
+import java.time.Duration;
+import java.util.Optional;
+import io.unibus.protocol.internal.file.FilePage;
+import io.unibus.client.Receipt;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.StoredFile;
+import io.unibus.client.ProblemException;
+import io.unibus.protocol.HistoryPolicy;
+/** The files of one room, for the program and for the room's queue. Thread-safe; closed by its room. */
+public final class FileEngine implements RoomFiles, HeldFiles {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration DEFAULT_KEEP = Duration.ofDays(7);
+    private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{32}");
+
+    private final FileContext room;
+    private final FileSeals seals;
+
+    public FileEngine(FileContext room) {
+        this.room = room;
+        this.seals = new FileSeals(room);
+    }
+
+    private interface Operation<T> {
+        T run(FileTransfer transfer) throws IOException;
+    }
+
+    private <T> T run(Duration patience, Operation<T> operation) {
+        try (FileTransfer transfer = new FileTransfer(room, patience)) {
+            return operation.run(transfer);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public StoredFile put(FileUpload upload) {
+        Duration history = room.epochs().sealingState().policy().history().map(HistoryPolicy::maxAge).orElse(DEFAULT_KEEP);
+        FileUpload kept = upload.keep(upload.keep().orElse(Collections.min(List.of(FileReservation.LONGEST_KEEP, Collections.max(List.of(DEFAULT_KEEP, history))))));
+        Optional<UploadJournal> journal = upload.journal().map(directory -> UploadJournal.of(directory, room.epochs().room(), upload.name()));
+        return run(PATIENCE, transfer -> {
+            StoredFile file = new FileSender(room, seals, transfer, kept).send(journal);
+            announce(file);
+            if (journal.isPresent()) {
+                journal.get().delete();
+            }
+            return file;
+        });
+    }
+
+    private void announce(StoredFile file) {
+        FileNotice notice = new FileNotice(file.id(), file.name(), file.type(), file.size());
+        CompletableFuture<Receipt> sent = room.publish().apply(FrameMessage.wrap(FileNotice.TYPE, JsonWriter.object(notice::writeFields)));
+        if (!room.runtime().await(sent, PATIENCE) || sent.isCompletedExceptionally()) {
+            throw new OutcomeUnknownException("the file is stored as " + file.id() + ", but no node has confirmed the message that announces it: tell the members its id");
+        }
+    }
+
+    @Override
+    public List<StoredFile> list() {
+        return run(PATIENCE, this::readAll).stream().map(FileSeals.Opened::file).toList();
+    }
+
+    private List<FileSeals.Opened> readAll(FileTransfer transfer) {
+        List<FileSeals.Opened> files = new ArrayList<>();
+        Optional<FileId> next = Optional.empty();
+        do {
+            Optional<FileId> after = next;
+            FilePage page = transfer.ask(storage -> storage.page(after));
+            page.files().forEach(status -> openListed(transfer, status).ifPresent(files::add));
+            next = page.next().filter(id -> id.hex().compareTo(after.map(FileId::hex).orElse("")) > 0);
+        } while (next.isPresent());
+        files.sort(Comparator.comparing(opened -> opened.file().sentAt()));
+        return files;
+    }
+
+    /** Leaves out what does not open, since one member's bad file must not hide all others. */
+    private Optional<FileSeals.Opened> openListed(FileTransfer transfer, FileStatus status) {
+        try {
+            return Optional.of(transfer.ask(storage -> seals.open(status.id(), status)));
+        } catch (ProblemException e) {
+            if (e.hasCode(FileProblems.DAMAGED)) {
+                ClientLog.warn("{0}", e.detail());
+            } else if (!e.hasCode(FileProblems.UNREADABLE)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public StoredFile find(String nameOrId) {
+        return run(PATIENCE, transfer -> resolve(transfer, nameOrId)).file();
+    }
+
+    /** Never takes an id for a name, or a member could put a file in the place of a deleted one. */
+    private FileSeals.Opened resolve(FileTransfer transfer, String nameOrId) {
+        if (ID_FORM.matcher(nameOrId).matches()) {
+            FileId id = new FileId(nameOrId);
+            return transfer.ask(storage -> seals.open(id, storage.status(id)));
+        }
+        List<FileSeals.Opened> named = readAll(transfer).stream().filter(opened -> opened.file().name().equals(nameOrId)).toList();
+        if (named.stream().map(opened -> opened.file().sender()).distinct().count() > 1) {
+            throw FileProblems.ambiguous();
+        }
+        return named.stream().reduce((older, newer) -> newer).orElseThrow(FileProblems::notFound);
+    }
+
+    @Override
+    public InputStream open(String nameOrId) {
+        return open(nameOrId, PATIENCE);
+    }
+
+    @Override
+    public InputStream open(String nameOrId, Duration patience) {
+        FileTransfer transfer = new FileTransfer(room, patience);
+        return new ChunkInput(transfer, resolve(transfer, nameOrId));
+    }
+
+    @Override
+    public Path download(String nameOrId, Path target, FileProgress progress) {
+        return run(PATIENCE, transfer -> {
+            FileSeals.Opened file = resolve(transfer, nameOrId);
+            return FileSaver.save(new ChunkReader(transfer, file), file.file(), target, progress);
+        });
+    }
+
+    /** {@inheritDoc} An id may also name a file that is unfinished, or that this member cannot read. */
+    @Override
+    public void delete(String nameOrId) {
+        try (FileTransfer transfer = new FileTransfer(room, PATIENCE)) {
+            FileId id = ID_FORM.matcher(nameOrId).matches() ? new FileId(nameOrId) : resolve(transfer, nameOrId).id();
+            var unused = transfer.ask(storage -> storage.status(id)); // a repeated deletion cannot tell whether the file existed
+            transfer.tell(storage -> storage.delete(id));
+        }
+    }
+
+    @Override
+    public String hold(JobContent content, Duration patience) {
+        FileUpload upload = FileUpload.of("job", content.size(), content::stream).type(content.type());
+        return run(patience, transfer -> new FileSender(room, seals, transfer, upload).send(Optional.empty())).id();
+    }
+
+    @Override
+    public void attach(String id, long position) {
+        room.storage().attach(new FileId(id), position);
+    }
+
+    public void close() {
+        seals.close();
+    }
+}

@@ -1,0 +1,71 @@
+package io.unibus.client.internal.file;
+
+import java.nio.file.CopyOption;
+import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import io.unibus.client.file.FileProgress;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import io.unibus.client.internal.state.DurableFiles;
+import java.nio.channels.Channels;
+import io.unibus.client.file.StoredFile;
+import java.nio.file.LinkOption;
+import java.nio.file.StandardOpenOption;
+import io.unibus.client.ProblemException;
+import java.io.IOException;
+import java.util.function.LongConsumer;
+import java.nio.file.StandardCopyOption;
+import io.unibus.client.internal.runtime.ClientFailures;
+import java.io.OutputStream;
+import java.nio.channels.OverlappingFileLockException;
+import java.util.Optional;
+import io.unibus.client.internal.queue.record.QueueId;
+import java.nio.file.FileAlreadyExistsException;
+/** Downloads into a hidden file beside the target, which gets its name when it is complete. A later download resumes that file. */
+final class FileSaver {
+
+    private FileSaver() {}
+
+    static Path save(ChunkReader chunks, StoredFile file, Path target, FileProgress progress) throws IOException {
+        boolean isNamedBySender = Files.isDirectory(target);
+        Path path = isNamedBySender ? target.resolve(file.safeName()) : target;
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && (isNamedBySender || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS))) {
+            throw new FileAlreadyExistsException(path.toString());
+        }
+        String key = file.id() + path.getFileName();
+        Path part = path.toAbsolutePath().getParent().toRealPath().resolve(".unibus-" + QueueId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
+        try (FileChannel channel = FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+            if (!lock(channel)) {
+                throw new IOException("another download writes " + path + ": wait for it");
+            }
+            fill(channel, chunks, done -> progress.moved(done, file.size()));
+            Files.move(part, path, isNamedBySender ? new CopyOption[0] : new CopyOption[] {StandardCopyOption.ATOMIC_MOVE});
+        } catch (ProblemException e) {
+            if (!ClientFailures.isTransient(e)) {
+                Files.deleteIfExists(part);
+            }
+            throw e;
+        }
+        DurableFiles.forceName(path.toAbsolutePath());
+        return path;
+    }
+
+    private static boolean lock(FileChannel channel) throws IOException {
+        try {
+            return channel.tryLock() != null;
+        } catch (OverlappingFileLockException e) {
+            return false;
+        }
+    }
+
+    private static void fill(FileChannel channel, ChunkReader chunks, LongConsumer progress) throws IOException {
+        long kept = chunks.skipThoseOf(Channels.newInputStream(channel));
+        OutputStream out = Channels.newOutputStream(channel.truncate(kept).position(kept));
+        progress.accept(kept);
+        for (Optional<byte[]> chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
+            out.write(chunk.get());
+            progress.accept(channel.position());
+        }
+        channel.force(true);
+    }
+}

@@ -1,0 +1,118 @@
+package io.unibus.client.internal.file;
+
+import io.unibus.client.internal.runtime.ClientRuntime;
+import java.util.concurrent.CompletableFuture;
+import io.unibus.protocol.internal.file.FileId;
+import io.unibus.client.internal.http.NotFoundAsEmpty;
+import java.io.IOException;
+import java.io.ByteArrayInputStream;
+import io.unibus.protocol.internal.file.FileStatus;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Optional;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.StoredFile;
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.runtime.ClientFailures;
+/** One upload. It hashes the source first, and encrypts a chunk only if it still has that hash. So no nonce serves two plaintexts. */
+final class FileSender {
+
+    private final FileContext room;
+    private final FileSeals seals;
+    private final FileTransfer transfer;
+    private final FileUpload upload;
+    private long done;
+
+    FileSender(FileContext room, FileSeals seals, FileTransfer transfer, FileUpload upload) {
+        this.room = room;
+        this.seals = seals;
+        this.transfer = transfer;
+        this.upload = upload;
+    }
+
+    /** Stores the file. An upload without a time to keep is held by the room's queue. */
+    StoredFile send(Optional<UploadJournal> journal) throws IOException {
+        ChunkIndex index = ChunkIndex.of(upload, transfer::requireRunning);
+        byte[] key = new byte[FileDescriptor.KEY_BYTES];
+        room.signer().random().nextBytes(key);
+        FileDescriptor fresh = new FileDescriptor(upload.name(), upload.type(), upload.size(), index.root(), key);
+        FileDescriptor descriptor = journal.flatMap(UploadJournal::read).filter(earlier -> resumeOrDiscard(earlier, fresh)).orElse(fresh);
+        FileId id = idOf(descriptor);
+        if (journal.isPresent()) {
+            journal.get().write(descriptor);
+        }
+        FileStatus status = transfer.ask(storage -> storage.reserve(id, descriptor.reservation(upload.keep())));
+        try {
+            sendChunks(id, descriptor, index, status);
+            return transfer.ask(storage -> seals.open(id, storage.complete(id, seals.seal(descriptor)))).file();
+        } catch (IOException | RuntimeException e) {
+            if (journal.isEmpty() || (e instanceof ProblemException && !ClientFailures.isTransient(e))) {
+                abandon(id);
+            }
+            throw e;
+        }
+    }
+
+    private FileId idOf(FileDescriptor descriptor) {
+        return descriptor.idIn(room.epochs().room(), room.signer().endpoint());
+    }
+
+    /** Returns whether the node has an earlier upload of this very content. An unfinished one of another content is deleted. */
+    private boolean resumeOrDiscard(FileDescriptor earlier, FileDescriptor fresh) {
+        FileId id = idOf(earlier);
+        Optional<FileStatus> status = NotFoundAsEmpty.of(() -> transfer.ask(storage -> storage.status(id)));
+        if (status.isEmpty()) {
+            return false;
+        }
+        boolean isSame = idOf(fresh.withKey(earlier.key())).equals(id) && status.get().reservation().keep().equals(upload.keep());
+        if (!isSame && !status.get().isComplete()) {
+            transfer.tell(storage -> storage.delete(id));
+        }
+        return isSame;
+    }
+
+    private void sendChunks(FileId id, FileDescriptor descriptor, ChunkIndex index, FileStatus status) throws IOException {
+        ChunkCipher cipher = new ChunkCipher(descriptor, id);
+        InputStream hashes = new ByteArrayInputStream(index.hashes());
+        try (InputStream content = upload.open()) {
+            for (int next = 0; next < descriptor.allChunks(); next++) {
+                int number = next;
+                boolean isContent = number < descriptor.contentChunks();
+                byte[] plain = new byte[descriptor.lengthOf(number)];
+                boolean isWhole = (isContent ? content : hashes).readNBytes(plain, 0, plain.length) == plain.length;
+                if (!isWhole || (isContent && !index.matches(number, plain))) {
+                    throw FileProblems.changed();
+                }
+                if (!status.isMissing(number)) {
+                    count(plain);
+                    continue;
+                }
+                while (!transfer.hasSpace()) {
+                    count(transfer.next());
+                }
+                transfer.start(() -> {
+                    byte[] sealed = cipher.seal(number, plain);
+                    transfer.tell(storage -> storage.putChunk(id, number, sealed));
+                    return plain;
+                });
+            }
+        }
+        while (!transfer.isIdle()) {
+            count(transfer.next());
+        }
+    }
+
+    private void count(byte[] chunk) {
+        done += chunk.length;
+        upload.progress().moved(Math.min(done, upload.size()), upload.size());
+    }
+
+    /** Frees the reserved space with one request, also after an interrupt. If that fails, the node frees it a day later. */
+    private void abandon(FileId id) {
+        transfer.close();
+        CompletableFuture<Void> deleted = CompletableFuture.runAsync(() -> room.storage().delete(id), room.runtime().executor(ClientRuntime.Work.CALLS));
+        if (!Thread.currentThread().isInterrupted()) {
+            boolean unused = room.runtime().await(deleted, Duration.ofSeconds(5));
+        }
+    }
+}

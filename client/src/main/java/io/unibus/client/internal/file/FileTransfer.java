@@ -1,0 +1,117 @@
+package io.unibus.client.internal.file;
+
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.http.FileStorage;
+import java.util.concurrent.CompletableFuture;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import java.util.Queue;
+import java.time.Duration;
+import io.unibus.client.ClientException;
+import java.util.Optional;
+import io.unibus.client.internal.runtime.RetryBackoff;
+import java.util.function.Supplier;
+import java.util.ArrayDeque;
+import io.unibus.client.ProblemException;
+import io.unibus.client.internal.runtime.ClientFailures;
+import java.util.function.Function;
+/** The requests of one operation, which are repeated while no node answers. Used by one thread; any thread may close it. */
+final class FileTransfer implements AutoCloseable {
+
+    private static final int WINDOW = 4;
+
+    /** After a chunk that took longer, one goes at a time, so that they do not time out together on a slow link. */
+    private static final long SLOW_NANOS = Duration.ofSeconds(2).toNanos();
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private final FileContext room;
+    private final ClientRuntime runtime;
+    private final Duration patience;
+    private final Queue<CompletableFuture<byte[]>> inFlight = new ArrayDeque<>();
+    private volatile boolean isQuick;
+    private volatile boolean isClosed;
+
+    /** @param patience the time for which a request is repeated after its first failure */
+    FileTransfer(FileContext room, Duration patience) {
+        this.room = room;
+        this.runtime = room.runtime();
+        this.patience = patience;
+    }
+
+    /** Makes a request on this thread. */
+    <T> T ask(Function<FileStorage, T> request) {
+        RetryBackoff backoff = new RetryBackoff(CHECK_INTERVAL, runtime::jitter);
+        OptionalLong failingSince = OptionalLong.empty();
+        while (true) {
+            requireRunning();
+            try {
+                return request.apply(room.storage());
+            } catch (ClientException e) {
+                long now = runtime.nanoTime();
+                failingSince = OptionalLong.of(failingSince.orElse(now));
+                if (!ClientFailures.isTransient(e) || now - failingSince.getAsLong() >= patience.toNanos()) {
+                    throw explain(e);
+                }
+            }
+            boolean unused = runtime.await(() -> isClosed, backoff.next());
+        }
+    }
+
+    /** Makes a request without an answer, like {@link #ask}. */
+    void tell(Consumer<FileStorage> request) {
+        var unused = ask(storage -> {
+            request.accept(storage);
+            return true;
+        });
+    }
+
+    private static ClientException explain(ClientException failure) {
+        return failure instanceof ProblemException problem && problem.hasCode("no-such-route")
+                ? new ProblemException(409, "nodes-outdated", "The node is too old to store files. Upgrade all nodes.")
+                : failure;
+    }
+
+    boolean hasSpace() {
+        return inFlight.size() < (isQuick ? WINDOW : 1);
+    }
+
+    boolean isIdle() {
+        return inFlight.isEmpty();
+    }
+
+    /** Moves a chunk on another thread. The work returns its plaintext. */
+    void start(Supplier<byte[]> work) {
+        inFlight.add(CompletableFuture.supplyAsync(() -> {
+            long begin = runtime.nanoTime();
+            byte[] plain = work.get();
+            isQuick = runtime.nanoTime() - begin < SLOW_NANOS;
+            return plain;
+        }, runtime.executor(ClientRuntime.Work.CALLS)));
+    }
+
+    /** Waits for the oldest chunk. One that has failed stays the oldest, so that no reader can skip it. */
+    byte[] next() {
+        do {
+            requireRunning();
+        } while (!runtime.await(inFlight.element(), CHECK_INTERVAL));
+        byte[] plain = JobWaits.valueOf(inFlight.element());
+        var unused = inFlight.remove();
+        return plain;
+    }
+
+    void requireRunning() {
+        Optional<ClientException> reason = room.closeReason().get();
+        if (reason.isPresent() || isClosed || Thread.currentThread().isInterrupted()) {
+            throw reason.orElseGet(() -> new ClientClosedException("the transfer of the file was stopped"));
+        }
+    }
+
+    /** Lets the requests in flight end without a repetition. */
+    @Override
+    public void close() {
+        isClosed = true;
+    }
+}

@@ -1,0 +1,18 @@
+package io.unibus.client.internal.queue.log;
+
+import io.unibus.client.job.JobContent;
+import java.io.InputStream;
+import java.time.Duration;
+/** The stored files that live as long as a queue's ledger names them. Each method blocks, and can be interrupted. */
+public interface HeldFiles {
+
+    /** Stores a content, and returns the id of its file. Gives up when no node has answered for the patience. */
+    String hold(JobContent content, Duration patience);
+
+    InputStream open(String id, Duration patience);
+
+    /** Tells the node the position from which checkpoints decide about the file. */
+    void attach(String id, long position);
+
+    void delete(String id);
+}

@@ -1,0 +1,143 @@
+package io.unibus.client.internal.queue.log;
+
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.queue.record.QueueId;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import io.unibus.client.internal.queue.record.QueueOutput;
+import java.util.Set;
+import io.unibus.client.job.JobContent;
+import java.util.List;
+import java.time.Duration;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import java.util.HashSet;
+import io.unibus.client.ClientException;
+import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.job.JobRequest;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.client.internal.queue.record.QueueContent;
+import java.nio.ByteBuffer;
+import io.unibus.client.internal.queue.record.QueueInput;
+import java.util.Optional;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.util.Queue;
+/** Keeps large contents in stored files, and follows which of those the ledger needs. Thread-safe. */
+public final class QueueFiles implements LedgerObserver {
+
+    private final QueueHost host;
+    private final LiveLedger live;
+    private final WriterId self;
+    private final SerialTask task;
+
+    /** The requests that tell the node what became of this client's files. */
+    private final Queue<Runnable> notices = new ConcurrentLinkedQueue<>();
+
+    /** The files of the last cut, and those that records have named since. */
+    @GuardedBy("live")
+    private final Set<String> named = new HashSet<>();
+
+    public QueueFiles(QueueHost host, LiveLedger live, WriterId self) {
+        this.host = host;
+        this.live = live;
+        this.self = self;
+        this.task = host.task(this::sendNotices);
+    }
+
+    public static boolean needsFile(JobContent content) {
+        return content.size() > JobRequest.MAX_BYTES;
+    }
+
+    /** Returns a content as a record holds it. A large one is uploaded first, and the record gets its id and its size. */
+    public QueueContent store(JobContent content, Duration patience) {
+        if (!needsFile(content)) {
+            return new QueueContent(content.type(), content.bytes());
+        }
+        return new QueueContent(
+                content.type(),
+                new QueueOutput().number(content.size()).toBytes(),
+                Optional.of(QueueId.parse(host.files().hold(content, patience))));
+    }
+
+    /** Returns the content of a record for the program, without reading its file yet. */
+    public JobContent contentOf(QueueContent content, Duration patience) {
+        return content.file()
+                .map(QueueId::toString)
+                .map(id -> JobContent.stored(
+                        content.type(),
+                        new QueueInput(ByteBuffer.wrap(content.bytes())).number(),
+                        id,
+                        () -> host.files().open(id, patience)))
+                .orElseGet(() -> JobContent.of(content.type(), content.bytes()));
+    }
+
+    /** Deletes the file of a content that no record with an effect names. Never blocks. */
+    public void discard(QueueContent content) {
+        content.file().ifPresent(id -> notify(() -> host.files().delete(id.toString())));
+    }
+
+    @Override
+    public void replaced(Optional<StoredCheckpoint> origin, List<StoredCheckpoint> unreadable) {
+        synchronized (live) {
+            named.clear();
+            named.addAll(live.state().files());
+        }
+    }
+
+    @Override
+    public void applied(StoredFrame frame, Optional<QueueBatch> counted, QueueLedger.FrameEffect effect) {
+        synchronized (live) {
+            long position = frame.position();
+            for (QueueRecord record : counted.map(QueueBatch::records).orElse(List.of())) {
+                String id = fileOf(record).map(QueueId::toString).orElse(null);
+                if (id != null && named.add(id) && counted.orElseThrow().writer().equals(self)) {
+                    notify(() -> host.files().attach(id, position));
+                }
+            }
+            if (effect.cut().isPresent()) {
+                named.clear();
+                named.addAll(effect.cut().get().manifest().files());
+            }
+        }
+    }
+
+    private static Optional<QueueId> fileOf(QueueRecord record) {
+        if (record instanceof QueueRecord.Submit job) {
+            return job.content().file();
+        }
+        if (record instanceof QueueRecord.Schedule schedule) {
+            return fileOf(schedule.job());
+        }
+        return record instanceof QueueRecord.Done done ? done.result().file() : Optional.empty();
+    }
+
+    /** Returns whether a new checkpoint would let the node free a file. */
+    public boolean hasUnneeded() {
+        synchronized (live) {
+            return !named.isEmpty() && live.state().files().size() < named.size();
+        }
+    }
+
+    public boolean isIdle() {
+        return notices.isEmpty();
+    }
+
+    private void notify(Runnable notice) {
+        notices.add(notice);
+        task.request();
+    }
+
+    /** Sends the notices. One that fails loses nothing: the node then frees the file later. */
+    private void sendNotices() {
+        for (Runnable notice = notices.peek(); notice != null && !live.isClosed(); notice = notices.peek()) {
+            try {
+                notice.run();
+            } catch (ClientException e) {
+                ClientLog.debug("the node was not told about the file of a job: {0}", e.getMessage());
+            }
+            notices.remove();
+        }
+    }
+}
