@@ -42,6 +42,7 @@ export interface Hello {
   queues?: boolean;
   waits?: boolean;
   ports?: boolean;
+  files?: boolean;
   limits: { lineBytes: number; requests: number; requestBytes: number; streams: number; waitingCalls?: number; waitingBytes?: number };
 }
 
@@ -74,6 +75,7 @@ export class Gateway {
   #lineBytes = Number.POSITIVE_INFINITY;
   #hasQueues = false;
   #hasPorts = false;
+  hasFiles = false;
   #lastId = 0;
   #refusal: GatewayError | undefined;
 
@@ -119,6 +121,7 @@ export class Gateway {
     if (hello.waits) this.#shares = new WaitingShares(waitingCalls, waitingBytes / 2);
     this.#hasQueues = hello.queues ?? false;
     this.#hasPorts = hello.ports ?? false;
+    this.hasFiles = hello.files ?? false;
     return hello;
   }
 
@@ -126,6 +129,10 @@ export class Gateway {
   checkQueueOptions(...options: unknown[]): void {
     if (this.#hasQueues || options.every((option) => option === undefined || option === false)) return;
     throw new GatewayError('gateway-incompatible', 'This command unibus has no queues: install version 0.3 or newer');
+  }
+
+  checkFiles(): void {
+    if (!this.hasFiles) throw new GatewayError('gateway-incompatible', 'This command unibus has no files: install version 0.3 or newer');
   }
 
   #checkPortOptions({ instance, halfClose }: Abortable & { instance?: string; halfClose?: boolean }): void {

@@ -1,11 +1,12 @@
 import { Buffer } from 'node:buffer';
 import { CallError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
+import { type Files, isLarge, load, withCopies } from './files.js';
 import type { Gateway, Lane } from './gateway.js';
 import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
 import type { WithJson } from './json.js';
 import { type JobSteps, type StepStore, stepsOf } from './steps.js';
-import type { Body, Content, Instance } from './types.js';
+import type { Body, Content, Instance, JobBody, LargeContent } from './types.js';
 import { decode, encode, encodeBody, type Fields, isObject } from './wire.js';
 
 /** Any member can call, so what is read whole has a limit. */
@@ -52,7 +53,7 @@ export interface IncomingJob extends Content {
 }
 
 /** An {@link IncomingJob} with all that a queue adds. */
-export interface QueueJob extends WithJson<IncomingJob>, JobSteps {
+export interface QueueJob extends WithJson<IncomingJob>, JobSteps, LargeContent {
   /** The submitter's headers, by their names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
 }
@@ -70,7 +71,7 @@ export type JsonCallHandler = (call: JsonCall) => ReturnType<CallHandler>;
 export type JobHandler = (job: IncomingJob) => Answer | Promise<Answer>;
 
 /** A {@link JobHandler} that may use headers, progress, steps and sleeps. */
-export type QueueJobHandler = (job: QueueJob) => Answer | Promise<Answer>;
+export type QueueJobHandler = (job: QueueJob) => Answer | JobBody | Promise<Answer | JobBody>;
 
 /** A stream that the gateway has opened for one call or job. */
 export class IncomingStream {
@@ -112,7 +113,15 @@ export class IncomingStream {
     return call;
   }
 
-  asJob(): QueueJob {
+  /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
+  async work(handler: QueueJobHandler, files: Files): Promise<Answer> {
+    const job = this.#asJob();
+    const result = (await handler(await load(files, job, job))) ?? undefined;
+    if (!isLarge(result, this.#gateway)) return result as Answer;
+    await withCopies(this.#gateway, async (copies) => this.#request('reply', await copies.encode(result)));
+  }
+
+  #asJob(): QueueJob {
     const queue: StepStore = {
       progress: (text) => this.#request('progress', { text }),
       find: async (name) => (await this.#request<{ value?: Content }>('steps.find', { name })).value,

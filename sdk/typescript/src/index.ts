@@ -2,6 +2,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 export { type Bus, type ConnectOptions, connect } from './bus.js';
 export { BulkSubmitError, CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
+export type { Files } from './files.js';
 export type { Hook, Operation } from './hook.js';
 export type {
   CallHandler,

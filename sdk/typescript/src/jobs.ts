@@ -1,7 +1,9 @@
 // Submitted jobs, and the submission of many at once.
 import { BulkSubmitError, UnibusError } from './errors.js';
-import type { Abortable, Job, JobRequest } from './types.js';
-import { decode, encode, encodeBody, type Fields } from './wire.js';
+import { type Copies, type Files, load } from './files.js';
+import type { WithJson } from './json.js';
+import type { Abortable, Job, JobContent, JobRequest, JobResult } from './types.js';
+import { decode, encode, type Fields } from './wire.js';
 
 const BATCH_JOBS = 1000;
 const BATCH_CHARACTERS = 1 << 20;
@@ -10,12 +12,13 @@ export type RoomRequest = <T>(method: string, params: Abortable & Fields) => Pro
 export type JobFields = Omit<Job, 'result' | 'content' | 'cancel' | 'retry' | 'forget'>;
 export type Change = { changed: boolean };
 
-export function jobOf(request: RoomRequest, fields: JobFields): Job {
+export function jobOf(request: RoomRequest, files: Files, fields: JobFields): Job {
   const { id } = fields;
   return {
     ...fields,
-    result: (options) => request('jobs.wait', { ...options, id }),
-    content: (options) => request('jobs.content', { ...options, id }),
+    result: async (options) => load(files, await request<WithJson<JobResult>>('jobs.wait', { ...options, id, takesFiles: true }), options),
+    content: async (options) =>
+      load(files, await request<WithJson<JobContent>>('jobs.content', { ...options, id, takesFiles: true }), options),
     cancel: async (options) => (await request<Change>('jobs.cancel', { ...options, id })).changed,
     retry: async (options) => (await request<Change>('jobs.retry', { ...options, id })).changed,
     forget: async (options) => (await request<Change>('jobs.forget', { ...options, id })).changed,
@@ -23,8 +26,8 @@ export function jobOf(request: RoomRequest, fields: JobFields): Job {
 }
 
 /** Returns the params of a job. Refuses what JSON would turn into null, since the job would then run without that option. */
-export function jobParams({ body, ...options }: JobRequest): Fields {
-  const params: Fields = { ...options, ...encodeBody(body) };
+export async function jobParams({ body, ...options }: JobRequest, copies: Copies): Promise<Fields> {
+  const params: Fields = { ...options, ...(await copies.encode(body)) };
   for (const name of ['delayMs', 'at', 'priority', 'timeLimitMs', 'backoffMs'] as const) {
     const value = options[name];
     if (typeof value !== 'number' && !(value instanceof Date)) continue;
@@ -34,10 +37,16 @@ export function jobParams({ body, ...options }: JobRequest): Fields {
   return params;
 }
 
-export async function submitAll(request: RoomRequest, requests: Iterable<JobRequest>, options?: Abortable): Promise<Job[]> {
-  const batches = inBatches(requests); // first, so that a TypeError leaves nothing stored
+export async function submitAll(
+  request: RoomRequest,
+  files: Files,
+  copies: Copies,
+  requests: Iterable<JobRequest>,
+  options?: Abortable,
+): Promise<Job[]> {
+  const batches = await inBatches(requests, copies); // first, so that a TypeError leaves nothing stored
   const accepted: Job[] = [];
-  const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(request, job)));
+  const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(request, files, job)));
   try {
     for (const jobs of batches) accept((await request<{ jobs: JobFields[] }>('jobs.submit_all', { ...options, jobs })).jobs);
   } catch (cause) {
@@ -49,11 +58,11 @@ export async function submitAll(request: RoomRequest, requests: Iterable<JobRequ
   return accepted;
 }
 
-function inBatches(requests: Iterable<JobRequest>): Fields[][] {
+async function inBatches(requests: Iterable<JobRequest>, copies: Copies): Promise<Fields[][]> {
   const batches: Fields[][] = [];
   let total = 0;
   for (const request of requests) {
-    const job = encode(jobParams(request));
+    const job = encode(await jobParams(request, copies));
     const size = JSON.stringify(job).length;
     const last = batches.at(-1);
     if (last && last.length < BATCH_JOBS && total + size <= BATCH_CHARACTERS) {

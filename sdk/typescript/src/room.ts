@@ -1,3 +1,4 @@
+import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
 import type { JsonCallHandler, QueueJobHandler } from './incoming.js';
@@ -12,6 +13,7 @@ import type {
   Content,
   Instance,
   Job,
+  JobBody,
   JobListOptions,
   JobRequest,
   JobSchedule,
@@ -48,6 +50,7 @@ export class Room {
   readonly retention: RoomInfo['history'];
   /** Is true if the room is a queue. */
   readonly queue: boolean;
+  readonly #files: Files;
   readonly #gateway: Gateway;
   readonly #services: Services;
   readonly #policy: Policy;
@@ -67,6 +70,12 @@ export class Room {
     this.#gateway = gateway;
     this.#services = services;
     this.#policy = policy;
+    this.#files = filesOf(gateway, roomId);
+  }
+
+  /** The stored files of this room. */
+  get files(): Files {
+    return this.#files;
   }
 
   /** Publishes a message. Messages keep the order of these calls, also if they are not awaited one by one. */
@@ -135,13 +144,15 @@ export class Room {
   }
 
   /** Stores a job, which waits for a worker. */
-  async submit(service: string, body?: Body, options?: SubmitOptions): Promise<Job> {
+  async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<Job> {
     const { delayMs, at, priority, group, timeLimitMs, backoffMs, headers } = options ?? {};
     this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
-    const params = jobParams({ ...options, service, body });
-    const store = async (sent: Fields) => jobOf(this.#request, await this.#request('jobs.submit', sent));
+    const store = async (sent: Fields) => jobOf(this.#request, this.files, await this.#request('jobs.submit', sent));
     const hooked = this.#around('submit', service, { headers: headers ?? {} });
-    return await (hooked ? hooked((changed) => store(this.queue ? { ...params, headers: changed } : params)) : store(params));
+    return await withCopies(this.#gateway, async (copies) => {
+      const params = await jobParams({ ...options, service, body }, copies);
+      return await (hooked ? hooked((changed) => store(this.queue ? { ...params, headers: changed } : params)) : store(params));
+    });
   }
 
   /** Stores any number of jobs in their order. At the first that is refused, a `BulkSubmitError` says which were accepted. */
@@ -149,22 +160,25 @@ export class Room {
     const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
     const [service = '', ...others] = new Set(jobs.map((job) => job.service));
     const hooked = this.#around('submit', others.length === 0 ? service : '', { headers: {} });
-    if (!hooked) return await submitAll(this.#request, jobs, options);
+    const store = () => withCopies(this.#gateway, (copies) => submitAll(this.#request, this.files, copies, jobs, options));
+    if (!hooked) return await store();
     return await hooked((added) => {
       if (this.queue) for (const job of jobs) job.headers = { ...job.headers, ...added };
-      return submitAll(this.#request, jobs, options);
+      return store();
     });
   }
 
   /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
   async job(id: string, options?: Abortable): Promise<Job> {
-    return jobOf(this.#request, await this.#request('jobs.get', { ...options, id }));
+    return jobOf(this.#request, this.files, await this.#request('jobs.get', { ...options, id }));
   }
 
   /** Lists jobs, oldest first. Done and cancelled jobs of a queue follow the others, the latest first, and take longer to find. */
   async jobs(options?: JobListOptions): Promise<Job[]> {
     this.#gateway.checkQueueOptions(options?.phases, options?.limit);
-    return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) => jobOf(this.#request, job));
+    return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) =>
+      jobOf(this.#request, this.files, job),
+    );
   }
 
   /** Counts the jobs of a queue. */
@@ -174,7 +188,9 @@ export class Room {
 
   /** Stores a schedule in a queue, in place of one with that name. Ticks that pass while no worker runs make one job together. */
   async schedule(name: string, request: ScheduleRequest, options?: Abortable): Promise<JobSchedule> {
-    return await this.#request('schedules.set', { ...options, ...jobParams(request), name });
+    return await withCopies(this.#gateway, async (copies) =>
+      this.#request<JobSchedule>('schedules.set', { ...options, ...(await jobParams(request, copies)), name }),
+    );
   }
 
   async schedules(options?: Abortable): Promise<JobSchedule[]> {
@@ -192,11 +208,11 @@ export class Room {
     this.#gateway.checkQueueOptions(rateLimit);
     // The gateway refuses a 0, and would take a limit without its fields for none.
     const rate = rateLimit === undefined ? {} : { rateStarts: rateLimit.starts || 0, ratePeriodMs: rateLimit.periodMs };
-    const params = { ...offer, ...rate, room: this.roomId, service };
+    const params = { ...offer, ...rate, takesFiles: true, room: this.roomId, service };
     return await this.#services.offer(
       'work',
       params,
-      (stream) => handler(stream.asJob()),
+      (stream) => stream.work(handler, this.files),
       (stream) => this.#around('work', service, stream.describe()),
     );
   }

@@ -17,6 +17,46 @@ export interface Content {
   readonly data: Uint8Array;
 }
 
+/** The content of a job or a result. `{ path }` stands for the content of that file. More than 896 KiB need a queue. */
+export type JobBody = Body | { path: string; type?: string | undefined };
+
+/** A received job or result of any size. Beyond 16 MiB, its `data`, `text` and `json` throw `too-large`. */
+export interface LargeContent {
+  /** The stored file that holds a content of more than 896 KiB. */
+  readonly file?: FileReference;
+  /** Yields the content piece by piece, whatever its size. */
+  chunks(): AsyncIterable<Uint8Array>;
+}
+
+/** A stored file, which `room.files` reads by its `id`. */
+export interface FileReference {
+  readonly id: string;
+  readonly size: number;
+}
+
+/** A file as its sender describes it. Never use `name` as a path. */
+export interface FileNotice extends FileReference {
+  readonly name: string;
+  readonly type: string;
+}
+
+/** A complete file, whose signature is verified. */
+export interface StoredFile extends FileNotice {
+  readonly sender: string;
+  readonly senderName?: string;
+  readonly sentAt: Date;
+  readonly expiresAt?: Date;
+}
+
+export interface PutOptions extends Abortable {
+  /** The name that members see. Only a path has a default. */
+  name?: string | undefined;
+  /** The media type, which is guessed from the name by default. */
+  type?: string | undefined;
+  /** How long the file stays. The default is 7 days, or the age of the room's history if that is longer. */
+  keepMs?: number | undefined;
+}
+
 export type Role = 'owner' | 'member';
 
 export interface RoomInfo {
@@ -38,6 +78,8 @@ export interface Member {
 }
 
 export interface Message extends Content {
+  /** The file that this message announces. */
+  readonly file?: FileNotice;
   readonly roomId: string;
   readonly subject: string;
   /** Stays the same if the message is delivered again. */
@@ -158,7 +200,7 @@ export interface SubmitOptions extends Abortable {
 /** One job for `submitAll`. */
 export interface JobRequest extends Omit<SubmitOptions, 'signal'> {
   service: string;
-  body?: Body | undefined;
+  body?: JobBody | undefined;
 }
 
 /** The times of a schedule, and the job that each tick makes. */
@@ -212,9 +254,9 @@ export interface Job {
   readonly steps?: readonly string[];
   readonly errors?: readonly FailedAttempt[];
   /** Waits for the result, and rejects with a `CallError` if the job fails. Giving up leaves the job alone. */
-  result(options?: Abortable & { timeoutMs?: number | undefined }): Promise<WithJson<JobResult>>;
+  result(options?: Abortable & { timeoutMs?: number | undefined }): Promise<WithJson<JobResult> & LargeContent>;
   /** Fetches what was submitted. Rejects as `expired` when the job has ended, and the queue no longer has it. */
-  content(options?: Abortable): Promise<WithJson<JobContent>>;
+  content(options?: Abortable): Promise<WithJson<JobContent> & LargeContent>;
   /** Cancels the job, and gives false if it has ended before. A running job ends when its handler has stopped. */
   cancel(options?: Abortable): Promise<boolean>;
   /** Gives a failed job all its attempts again, and gives false if it is not failed. It keeps its steps. */

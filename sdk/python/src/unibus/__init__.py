@@ -4,6 +4,7 @@ from . import sync
 from ._attempts import IncomingJob, JobHandler
 from ._bus import Bus, Connecting, connect
 from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError
+from ._files import Files
 from ._hooks import Hook, Operation
 from ._jobs import BulkSubmitError, Job
 from ._room import Room
@@ -13,11 +14,14 @@ from ._values import (
     Content,
     Event,
     FailedAttempt,
+    FileNotice,
+    FileReference,
     Instance,
     Invitation,
     InvitationString,
     JobContent,
     JobInfo,
+    JobPayload,
     JobPhase,
     JobRequest,
     JobResult,
@@ -34,6 +38,7 @@ from ._values import (
     RoomInfo,
     ServiceInfo,
     ServiceStats,
+    StoredFile,
     json_content,
 )
 from .sync._handlers import in_thread
@@ -48,6 +53,9 @@ __all__ = [
     "Content",
     "Event",
     "FailedAttempt",
+    "FileNotice",
+    "FileReference",
+    "Files",
     "GatewayError",
     "Hook",
     "IncomingCall",
@@ -59,6 +67,7 @@ __all__ = [
     "JobContent",
     "JobHandler",
     "JobInfo",
+    "JobPayload",
     "JobPhase",
     "JobRequest",
     "JobResult",
@@ -82,6 +91,7 @@ __all__ = [
     "Service",
     "ServiceInfo",
     "ServiceStats",
+    "StoredFile",
     "Stream",
     "UnibusError",
     "connect",

@@ -6,16 +6,18 @@ import asyncio
 import contextlib
 import inspect
 import json
-from collections.abc import Awaitable, Callable, Iterator, Mapping
+from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Protocol, TypeVar, overload
 
 from . import _wire
 from ._errors import CallError, JobSleep
 from ._exchange import Exchange
+from ._files import job_body, loaded
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
-from ._values import Content, Payload, json_content
+from ._streams import Stream
+from ._values import Content, JobPayload, _JobData, json_content
 from ._wire import Json
 
 _T = TypeVar("_T")
@@ -40,11 +42,13 @@ class Attempt(Protocol):
         """Returns false if that sleep is over."""
 
 
-class _Attached(Content):
+class _Attached(_JobData):
     """Keeps the attempt out of a job's fields, so that a job can be compared and pickled."""
 
-    __slots__ = ("_attempt",)
+    __slots__ = ("_attempt", "_read")
     _attempt: Attempt
+    _read: Callable[[], AsyncIterable[bytes]]
+    """Present if the content is too large for `data`."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -71,6 +75,14 @@ class IncomingJob(_JobFields):
 
     Outside a queue, `progress`, `step` and `sleep` fail as ``room-not-a-queue``.
     """
+
+    async def chunks(self) -> AsyncGenerator[bytes, None]:
+        """Yields the content piece by piece, whatever its size."""
+        if hasattr(self, "_read"):
+            async for chunk in self._read():
+                yield chunk
+        else:
+            yield self.data
 
     async def progress(self, text: str) -> None:
         """Reports how far the job is, in at most 256 bytes. The queue stores at most one report a second."""
@@ -117,7 +129,7 @@ class IncomingJob(_JobFields):
         return self._attempt
 
 
-JobHandler = Callable[[IncomingJob], Awaitable[Payload | None]]
+JobHandler = Callable[[IncomingJob], Awaitable[JobPayload | None]]
 """An async function that returns the result."""
 
 
@@ -143,7 +155,7 @@ def attach(job: _JobFields, attempt: Attempt) -> None:
     object.__setattr__(job, "_attempt", attempt)
 
 
-async def run_handler(handler: JobHandler, job: IncomingJob, scope: Scope = NO_SCOPE) -> Payload | None:
+async def run_handler(handler: JobHandler, job: IncomingJob, scope: Scope = NO_SCOPE) -> JobPayload | None:
     """Runs a handler until it ends or its job sleeps."""
     if isinstance(handler, ScopedHandler):
         return await handler(job, scope)
@@ -151,7 +163,7 @@ async def run_handler(handler: JobHandler, job: IncomingJob, scope: Scope = NO_S
         result = handler(job)
         if not inspect.isawaitable(result):
             raise TypeError(f"the handler of {job.service!r} must be declared with `async def`, or be wrapped in unibus.in_thread()")
-        return _wire.sendable(await result)
+        return _wire.returnable(await result)
     return None
 
 
@@ -166,11 +178,13 @@ def until_asleep(job: _JobFields) -> Iterator[None]:
             raise
 
 
-def incoming_job(gateway: Gateway, exchange: Exchange, wire: Json) -> IncomingJob:
+async def incoming_job(gateway: Gateway, exchange: Exchange, room: str, wire: Json) -> IncomingJob:
+    wire = await loaded(lambda method, params: gateway.request(method, {"room": room, **params}), wire)
     content = _wire.content(wire)
     job = IncomingJob(
         content.data,
         content.type,
+        file=_wire.reference(wire),
         id=wire["id"],
         service=wire["service"],
         attempt=wire["attempt"],
@@ -179,7 +193,16 @@ def incoming_job(gateway: Gateway, exchange: Exchange, wire: Json) -> IncomingJo
         headers=wire.get("headers", {}),
     )
     attach(job, _GatewayAttempt(gateway, exchange))
+    if job.file and "loaded" not in wire:
+        params = {"room": room, "name": job.file.id}
+        object.__setattr__(job, "_read", lambda: Stream(gateway, gateway.begin("files.read", params), _wire.chunk))
     return job
+
+
+async def outcome_of(gateway: Gateway, exchange: Exchange, result: JobPayload | None, hello: Json) -> Json:
+    """Returns the params of ``finish``, after it has uploaded a result that is a file."""
+    with job_body(result, hello) as body:
+        return await _GatewayAttempt(gateway, exchange)._request("reply", body) if "path" in body else body
 
 
 class _GatewayAttempt:

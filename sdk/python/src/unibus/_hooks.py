@@ -12,7 +12,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from ._values import Payload
+from ._values import JobPayload
 
 _log = logging.getLogger("unibus")
 
@@ -86,4 +86,4 @@ class ScopedHandler(abc.ABC):
     """A handler that enters the hook itself, because it runs outside its task."""
 
     @abc.abstractmethod
-    async def __call__(self, incoming: Any, scope: Scope = NO_SCOPE) -> Payload | None: ...
+    async def __call__(self, incoming: Any, scope: Scope = NO_SCOPE) -> JobPayload | None: ...

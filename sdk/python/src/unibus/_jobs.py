@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Awaitable, Callable, Iterator
+import os
+from collections.abc import Iterator
 
 from . import _wire
 from ._errors import UnibusError
+from ._files import RoomRequest, loaded, save
 from ._values import JobContent, JobInfo, JobResult
 from ._wire import Json
-
-RoomRequest = Callable[[str, Json], Awaitable[Json]]
 
 _BATCH_JOBS = 1000
 _BATCH_BYTES = 2 << 20
@@ -34,11 +34,18 @@ class Job:
 
     async def result(self, *, timeout: float | None = None) -> JobResult:
         """Waits for the result, or raises the job's `CallError`. A time-out or a cancelled task ends only the wait."""
-        return _wire.job_result(await self._request("jobs.wait", timeout_ms=_wire.timeout(timeout)))
+        return _wire.job_result(await loaded(self._room_request, await self._wait(timeout)))
+
+    async def save_result(self, path: str | os.PathLike[str], *, timeout: float | None = None) -> None:
+        """Waits like `result`, and writes a result of any size to a file."""
+        await save(self._room_request, await self._wait(timeout), path)
+
+    async def _wait(self, timeout: float | None) -> Json:
+        return await self._request("jobs.wait", timeout_ms=_wire.timeout(timeout), takes_files=True)
 
     async def content(self) -> JobContent:
         """Fetches what was submitted. Fails as ``expired`` when the job has ended, and the queue no longer has it."""
-        return _wire.job_content(await self._request("jobs.content"))
+        return _wire.job_content(await loaded(self._room_request, await self._request("jobs.content", takes_files=True)))
 
     async def cancel(self) -> bool:
         """Cancels the job, and returns false if it has ended before. A running job ends when its handler has stopped."""

@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Literal, TypeVar
 
 from . import _wire
-from ._attempts import JobHandler, incoming_job, run_handler
+from ._attempts import JobHandler, incoming_job, outcome_of, run_handler
 from ._connection import Connection, Link, require
 from ._exchange import Exchange
+from ._files import Files, job_body
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
 from ._jobs import Job, submit_all
@@ -19,6 +21,7 @@ from ._values import (
     ABSENT,
     Instance,
     JobInfo,
+    JobPayload,
     JobPhase,
     JobRequest,
     JobSchedule,
@@ -46,6 +49,7 @@ class Room:
         self.info = info
         self.id = info.id
         self.subject = info.subject
+        self.files: Files = Files(self._request, self._read_file)
         self._link = link
         self._hook = link.settings.hook
 
@@ -169,8 +173,10 @@ class Room:
     ) -> Service:
         """Offers a service to all members, or to the endpoints of `allow`. Calls beyond `concurrency` wait, or fail as ``busy``."""
 
-        def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Awaitable[Payload | None]:
-            return answer(handler, IncomingCall(gateway, exchange, item), self._handler_scope("serve", item, item["caller"]["endpoint"]))
+        async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
+            return _wire.payload(
+                await answer(handler, IncomingCall(gateway, exchange, item), self._handler_scope("serve", item, item["caller"]["endpoint"]))
+            )
 
         return self._offer("serve", _terms(service, description, concurrency, allow), handle)
 
@@ -185,7 +191,7 @@ class Room:
     async def submit(
         self,
         service: str,
-        content: Payload | None = None,
+        content: JobPayload | None = None,
         *,
         json: object = ABSENT,
         key: str | None = None,
@@ -203,7 +209,7 @@ class Room:
 
         Args:
             service: The service whose workers take the job.
-            content: At most 896 KiB.
+            content: Text, bytes, or a `pathlib.Path` for the content of that file. More than 896 KiB need a queue.
             json: A value to send as JSON, in place of `content`.
             key: Names the job. If this identity has submitted this key to the service before, that job is returned.
             lease: How long a worker may be silent before another takes the job; 60 s by default.
@@ -232,16 +238,25 @@ class Room:
             backoff=backoff,
             headers=headers,
         )
-        params = _wire.job_request(request)
+        params = _wire.job_options(request)
         operation = self._operation("submit", params)
-        with scope_of(self._hook, operation) if self._hook else NO_SCOPE:
-            job = Job(self._request, await self._request("jobs.submit", self._with_headers(params, operation)))
+        with scope_of(self._hook, operation) if self._hook else NO_SCOPE, self._body(request) as body:
+            job = Job(self._request, await self._request("jobs.submit", self._with_headers(params, operation) | body))
             operation.job_id = job.id
             return job
 
     async def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
         """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
-        encoded = [_wire.job_request(each) for each in requests]  # first, so that a TypeError leaves nothing stored
+        with contextlib.ExitStack() as bodies:  # all are encoded first, so that a TypeError leaves nothing stored
+            return await self._submit_all([_wire.job_options(each) | bodies.enter_context(self._body(each)) for each in requests])
+
+    def _body(self, request: JobRequest) -> contextlib.AbstractContextManager[Json]:
+        return job_body(_wire.either(request.content, request.json), self._link.hello)
+
+    def _read_file(self, name: str) -> Stream[bytes]:
+        return self._begin("files.read", {"name": name}, _wire.chunk)
+
+    async def _submit_all(self, encoded: list[Json]) -> list[Job]:
         if self._hook is None or not encoded:
             return await submit_all(self._request, encoded)
         services = {each["service"] for each in encoded}
@@ -271,7 +286,7 @@ class Room:
         self,
         name: str,
         service: str,
-        content: Payload | None = None,
+        content: JobPayload | None = None,
         *,
         json: object = ABSENT,
         cron: str,
@@ -300,9 +315,9 @@ class Room:
             backoff=backoff,
             headers=headers,
         )
-        return _wire.schedule(
-            await self._request("schedules.set", {"name": name, "cron": cron, "zone": zone, **_wire.job_request(request)})
-        )
+        params = {"name": name, "cron": cron, "zone": zone, **_wire.job_options(request)}
+        with self._body(request) as body:
+            return _wire.schedule(await self._request("schedules.set", params | body))
 
     async def schedules(self) -> list[JobSchedule]:
         """Lists the schedules of a queue by name."""
@@ -328,13 +343,15 @@ class Room:
         A `rate_limit` of ``(10, 60)`` lets all workers of a queue together start 10 jobs in 60 s. Give each worker the same limit.
         """
 
-        def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Awaitable[Payload | None]:
-            return run_handler(handler, incoming_job(gateway, exchange, item), self._handler_scope("work", item, item["submitter"]))
+        async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
+            job = await incoming_job(gateway, exchange, self.id, item)
+            result = await run_handler(handler, job, self._handler_scope("work", item, item["submitter"]))
+            return await outcome_of(gateway, exchange, result, self._link.hello)
 
         self._check_queue_options(rate_limit)
         starts, period = (None, None) if rate_limit is None else rate_limit
         rate: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period)}
-        return self._offer("work", _terms(service, description, concurrency, allow) | rate, handle)
+        return self._offer("work", _terms(service, description, concurrency, allow) | rate | {"takes_files": True}, handle)
 
     async def members(self) -> list[Member]:
         """Lists the members; in an encrypted room, as its owners have signed them."""

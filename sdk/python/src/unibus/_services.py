@@ -81,12 +81,12 @@ class IncomingCall:
 CallHandler = Callable[[IncomingCall], Awaitable[Payload | None] | AsyncIterable[Payload]]
 """An async function that returns the reply, or an async generator that yields its parts."""
 
-Handle = Callable[[Gateway, Exchange, Json], Awaitable[Payload | None]]
+Handle = Callable[[Gateway, Exchange, Json], Awaitable[Json]]
 
 
 async def answer(handler: CallHandler, call: IncomingCall, scope: Scope = NO_SCOPE) -> Payload | None:
     if isinstance(handler, ScopedHandler):
-        return await handler(call, scope)
+        return _wire.sendable(await handler(call, scope))
     with scope:
         return _wire.sendable(await _reply(handler, call))
 
@@ -194,7 +194,7 @@ class Service:
     async def _serve(self, incoming: Exchange, item: Json) -> None:
         try:
             try:
-                outcome = _wire.payload(await self._handle(self._gateway, incoming, item))
+                outcome = await self._handle(self._gateway, incoming, item)
             except CallError as error:
                 if error._received:  # the code of a call that the handler made, such as `busy`, would mislead its own caller
                     raise

@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import enum
 import json
+import os
 from collections.abc import Mapping
 from dataclasses import KW_ONLY, dataclass, field
 from datetime import datetime
-from typing import Any, Literal
+from typing import TYPE_CHECKING, Any, Literal
+
+from ._errors import CallError
 
 Role = Literal["owner", "member"]
 
@@ -53,6 +56,56 @@ Payload = str | bytes | bytearray | memoryview | Content
 """What can be sent: a string as ``text/plain``, bytes as ``application/octet-stream``, a `Content` as its type."""
 
 
+JobPayload = Payload | os.PathLike[str]
+"""The content of a job or a result. A `pathlib.Path` stands for the content of that file."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FileReference:
+    """A stored file, which `Room.files` reads by its `id`."""
+
+    id: str
+    size: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FileNotice(FileReference):
+    """A file as its sender describes it. Never use `name` as a path."""
+
+    name: str
+    type: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class StoredFile(FileNotice):
+    """A complete file, whose signature is verified."""
+
+    sender: str
+    sender_name: str | None
+    sent_at: datetime
+    expires_at: datetime | None
+
+
+@dataclass(frozen=True, slots=True)
+class _JobData(Content):
+    """A content of any size. Beyond 16 MiB, `data`, `text` and `json` raise ``too-large``."""
+
+    data: bytes = field(repr=False)
+    file: FileReference | None = field(default=None, kw_only=True)
+    """The stored file that holds a content of more than 896 KiB."""
+
+    def __post_init__(self) -> None:
+        if self.file and len(self.data) != self.file.size:
+            object.__delattr__(self, "data")
+
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name: str) -> object:
+            if name == "data":
+                raise CallError("too-large", "the content has more than 16 MiB: use chunks() of the job, or save_result()")
+            return object.__getattribute__(self, name)
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Message(Content):
     """A message of a room. Only rooms with history give `position`, `index` and `cursor`."""
@@ -70,6 +123,8 @@ class Message(Content):
     cursor: str | None
     after_loss: bool = False
     """True if messages before this one have expired unread."""
+    file: FileNotice | None = None
+    """The file that this message announces."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -192,7 +247,7 @@ class JobRequest:
     """One job for `Room.submit_all`, with the arguments of `Room.submit`."""
 
     service: str
-    content: Payload | None = None
+    content: JobPayload | None = None
     _: KW_ONLY
     json: object = field(default=ABSENT, hash=False)
     key: str | None = None
@@ -249,7 +304,7 @@ class JobInfo:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class JobContent(Content):
+class JobContent(_JobData):
     """What was submitted as a job, with the options that `JobInfo` lacks."""
 
     headers: Mapping[str, str] = field(hash=False, repr=False)
@@ -259,7 +314,7 @@ class JobContent(Content):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class JobResult(Content):
+class JobResult(_JobData):
     """The result of a job, and the endpoint that signed it."""
 
     worker: str

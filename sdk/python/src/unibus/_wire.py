@@ -5,11 +5,12 @@ from __future__ import annotations
 import base64
 import json
 import math
+import os
 import re
 from collections.abc import Iterable
 from datetime import datetime, timezone
 from types import MappingProxyType
-from typing import Any
+from typing import Any, TypeVar
 
 from . import _values as values
 
@@ -23,6 +24,9 @@ _MOST_INSTANCES = 256
 _instances: dict[str, tuple[Json, values.Instance]] = {}
 
 
+_T = TypeVar("_T")
+
+
 def line(message: Json) -> bytes:
     return (_encode({"jsonrpc": "2.0", **message}) + "\n").encode()
 
@@ -33,7 +37,11 @@ def sendable(content: object) -> values.Payload | None:
     raise TypeError(f"cannot send a {type(content).__name__}: give str, bytes or unibus.Content, or unibus.json_content(value) for JSON")
 
 
-def either(content: values.Payload | None, json: object) -> values.Payload | None:
+def returnable(result: object) -> values.JobPayload | None:
+    return result if isinstance(result, os.PathLike) else sendable(result)
+
+
+def either(content: _T, json: object) -> _T | values.Content:
     """Returns what a method was given to send."""
     if json is values.ABSENT:
         return content
@@ -106,6 +114,8 @@ def _instant(moment: datetime) -> str:
 
 
 def _data(wire: Json) -> bytes:
+    if "loaded" in wire:
+        return bytes(wire["loaded"])
     text: str | None = wire.get("text")
     return base64.urlsafe_b64decode(wire.get("data", "") + "==") if text is None else text.encode()
 
@@ -130,7 +140,33 @@ def message(wire: Json) -> values.Message:
         index=wire.get("index"),
         cursor=wire.get("cursor"),
         after_loss=wire.get("after_loss", False),
+        file=_notice(wire["file"]) if "file" in wire else None,
     )
+
+
+def reference(wire: Json) -> values.FileReference | None:
+    return values.FileReference(id=wire["file"]["id"], size=wire["file"]["size"]) if "file" in wire else None
+
+
+def _notice(wire: Json) -> values.FileNotice:
+    return values.FileNotice(id=wire["id"], size=wire["size"], name=wire["name"], type=wire["type"])
+
+
+def file(wire: Json) -> values.StoredFile:
+    return values.StoredFile(
+        id=wire["id"],
+        size=wire["size"],
+        name=wire["name"],
+        type=wire["type"],
+        sender=wire["sender"],
+        sender_name=wire.get("sender_name"),
+        sent_at=time(wire["sent_at"]),
+        expires_at=_optional_time(wire.get("expires_at")),
+    )
+
+
+def chunk(wire: Json) -> bytes:
+    return _data(wire)
 
 
 def room(wire: Json) -> values.RoomInfo:
@@ -231,7 +267,7 @@ def _failed_attempt(wire: Json) -> values.FailedAttempt:
     return values.FailedAttempt(attempt=wire["attempt"], failed_at=time(wire["failed_at"]), code=wire["code"], message=wire["message"])
 
 
-def job_request(request: values.JobRequest) -> Json:
+def job_options(request: values.JobRequest) -> Json:
     if not isinstance(request, values.JobRequest):
         raise TypeError(f"cannot submit a {type(request).__name__}: give unibus.JobRequest(service, content)")
     options = {
@@ -247,13 +283,14 @@ def job_request(request: values.JobRequest) -> Json:
         "backoff_ms": millis(request.backoff),
         "headers": dict(request.headers) if request.headers else None,
     }
-    return {name: value for name, value in options.items() if value is not None} | payload(request.content, request.json)
+    return {name: value for name, value in options.items() if value is not None}
 
 
 def job_content(wire: Json) -> values.JobContent:
     return values.JobContent(
         _data(wire),
         wire["type"],
+        file=reference(wire),
         headers=wire["headers"],
         lease=wire["lease_ms"] / 1000,
         time_limit=_seconds(wire.get("time_limit_ms")),
@@ -262,7 +299,7 @@ def job_content(wire: Json) -> values.JobContent:
 
 
 def job_result(wire: Json) -> values.JobResult:
-    return values.JobResult(_data(wire), wire["type"], worker=wire["worker"], attempt=wire["attempt"])
+    return values.JobResult(_data(wire), wire["type"], file=reference(wire), worker=wire["worker"], attempt=wire["attempt"])
 
 
 def schedule(wire: Json) -> values.JobSchedule:

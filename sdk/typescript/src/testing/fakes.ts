@@ -1,10 +1,12 @@
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { CallError, JobSleep, UnibusError } from '../errors.js';
+import { chunksOf, isPath } from '../files.js';
 import { isAsyncIterable, type JsonCall, type JsonCallHandler, type QueueJob, type QueueJobHandler, readWhole } from '../incoming.js';
 import type { WithJson } from '../json.js';
 import { decodeStep, encodeStep, type StepStore, stepsOf } from '../steps.js';
-import type { Body, Content, Instance } from '../types.js';
+import type { Body, Content, Instance, JobBody } from '../types.js';
 import { decode, encodeBody } from '../wire.js';
 
 const ENDPOINT = 'UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY';
@@ -111,6 +113,7 @@ export class FakeJob implements QueueJob {
   /** The texts that the handler has given to `progress`. */
   readonly reports: readonly string[] = this.#store.reports;
   readonly json: QueueJob['json'] = () => JSON.parse(this.text);
+  readonly chunks: QueueJob['chunks'] = () => chunksOf(() => [this]);
   readonly progress: QueueJob['progress'] = (text) => stepsOf(this.#store, this.#abort).progress(text);
   readonly step: QueueJob['step'] = (name, work) => stepsOf(this.#store, this.#abort).step(name, work);
   readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#abort).sleep(name, durationMs);
@@ -121,7 +124,7 @@ export class FakeJob implements QueueJob {
    * `steps` are the values that earlier attempts have stored.
    */
   constructor(
-    body: Body,
+    body: JobBody,
     options: {
       id?: string;
       attempt?: number;
@@ -170,7 +173,7 @@ export class FakeJob implements QueueJob {
       signal.throwIfAborted();
       const result = await handler(this);
       signal.throwIfAborted();
-      return limited(result ?? '');
+      return contentOf(result ?? '');
     } catch (error) {
       if (!signal.aborted) throw error;
       this.#abort = new AbortController();
@@ -190,6 +193,7 @@ function inLowerCase(headers: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).map(([key, value]) => [key.toLowerCase(), value]));
 }
 
-function contentOf(body: Body): WithJson<Content> {
+function contentOf(body: JobBody): WithJson<Content> {
+  if (isPath(body)) return contentOf({ type: body.type ?? BYTES, data: readFileSync(body.path) });
   return decode({ type: typeof body === 'string' ? 'text/plain' : BYTES, ...encodeBody(body) });
 }

@@ -6,7 +6,7 @@ import inspect
 from collections.abc import Iterable
 from types import TracebackType
 
-from .. import _bus, _jobs, _room, _services
+from .. import _bus, _files, _jobs, _room, _services
 from .._services import GRACE_SECONDS
 from .._values import Event, JobRequest, Message, PresenceEvent, RoomInfo
 from ._handlers import CallHandler, JobHandler, in_thread
@@ -30,6 +30,7 @@ class Job(_Twinned[_jobs.Job]):
 
     info = blocking(_jobs.Job.info)
     result = blocking(_jobs.Job.result)
+    save_result = blocking(_jobs.Job.save_result)
     content = blocking(_jobs.Job.content)
     cancel = blocking(_jobs.Job.cancel)
     retry = blocking(_jobs.Job.retry)
@@ -64,6 +65,20 @@ class Service(_LoopBound[_services.Service]):
         self._end(lambda: self._twin._close(grace, closer))
 
 
+class Files(_Twinned[_files.Files]):
+    """The stored files of a room. A `name` may be an id, and otherwise means its sender's newest file."""
+
+    def __init__(self, twin: _files.Files) -> None:
+        self._twin = twin
+
+    put = blocking(_files.Files.put)
+    get = blocking(_files.Files.get)
+    find = blocking(_files.Files.find)
+    list = blocking(_files.Files.list)
+    delete = blocking(_files.Files.delete)
+    read = converted(forwarded(_files.Files.read), Stream[bytes])
+
+
 class Room(_Twinned[_room.Room]):
     """A joined room, for all threads and forked processes. Durations are seconds."""
 
@@ -72,6 +87,7 @@ class Room(_Twinned[_room.Room]):
         self.info: RoomInfo = twin.info
         self.id: str = twin.id
         self.subject: str = twin.subject
+        self.files: Files = Files(twin.files)
 
     def __repr__(self) -> str:
         return repr(self._twin)

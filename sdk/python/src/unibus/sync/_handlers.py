@@ -17,7 +17,7 @@ from .. import _attempts, _services, _wire
 from .._errors import UnibusError
 from .._exchange import Home
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
-from .._values import Content, Instance, Payload
+from .._values import Content, Instance, JobPayload, Payload
 from ._twins import _LoopBound, _Twinned, blocking, run_here
 from ._waits import Cancellation, CancelledError, this_thread
 
@@ -110,16 +110,28 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
 class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancellable):
     """A job as its blocking handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once."""
 
+    _original: _HandlerBound[_attempts.IncomingJob]
+
     def __init__(self, job: _attempts.IncomingJob, cancellation: Cancellation) -> None:
-        fields = {field.name: getattr(job, field.name) for field in dataclasses.fields(job)}
+        fields = {field.name: getattr(job, field.name) for field in dataclasses.fields(job) if field.name != "data"}
+        fields["data"] = b"" if hasattr(job, "_read") else job.data
         super().__init__(**fields)
-        vars(self).update(_twin=_attempts.IncomingJob(**fields), _cancellation=cancellation)  # a job is frozen
+        vars(self).update(
+            _twin=_attempts.IncomingJob(**fields), _cancellation=cancellation, _original=_HandlerBound(job, cancellation)
+        )  # a job is frozen
         attempt = _BlockingAttempt(job._attempt, cancellation)
         _attempts.attach(self, attempt)
         _attempts.attach(self._twin, attempt)
 
     progress = blocking(_attempts.IncomingJob.progress)
     sleep = blocking(_attempts.IncomingJob.sleep)
+
+    def chunks(self) -> Iterator[bytes]:
+        """Yields the content piece by piece, whatever its size."""
+        source = self._original._twin.chunks()
+        with contextlib.suppress(StopAsyncIteration):
+            while True:
+                yield self._original._run(source.__anext__)
 
     def step(self, name: str, work: Callable[[], _T]) -> _T:
         """Returns the stored value of a step, or calls `work` on this thread and stores its value, which is bytes or a JSON value.
@@ -132,7 +144,7 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
 CallHandler = Callable[[IncomingCall], Payload | Iterator[Payload] | None]
 """A function that returns the reply, or a generator that yields its parts."""
 
-JobHandler = Callable[[IncomingJob], Payload | None]
+JobHandler = Callable[[IncomingJob], JobPayload | None]
 """A function that returns the result."""
 
 
@@ -144,7 +156,7 @@ def in_thread(handler: CallHandler) -> Callable[[_services.IncomingCall], Awaita
 def in_thread(handler: JobHandler) -> _attempts.JobHandler: ...
 
 
-def in_thread(handler: CallHandler | JobHandler) -> Callable[[Any], Awaitable[Payload | None]]:
+def in_thread(handler: CallHandler | JobHandler) -> Callable[[Any], Awaitable[JobPayload | None]]:
     """Wraps a blocking handler for `Room.serve` or `Room.work`. Each run has its own thread, and gets a call or job of `unibus.sync`."""
     if not callable(handler) or inspect.iscoroutinefunction(handler) or inspect.isasyncgenfunction(handler):
         raise TypeError(f"a handler in a thread must be a function that is not declared with `async def`, unlike {handler!r}")
@@ -155,12 +167,12 @@ class _ThreadHandler(ScopedHandler):
     def __init__(self, handler: Callable[[Any], object]) -> None:
         self._handler = handler
 
-    async def __call__(self, incoming: _services.IncomingCall | _attempts.IncomingJob, scope: Scope = NO_SCOPE) -> Payload | None:
+    async def __call__(self, incoming: _services.IncomingCall | _attempts.IncomingJob, scope: Scope = NO_SCOPE) -> JobPayload | None:
         cancellation = Cancellation()
         given = (
             IncomingCall(incoming, cancellation) if isinstance(incoming, _services.IncomingCall) else IncomingJob(incoming, cancellation)
         )
-        outcome: concurrent.futures.Future[Payload | None] = concurrent.futures.Future()
+        outcome: concurrent.futures.Future[JobPayload | None] = concurrent.futures.Future()
         outcome.set_running_or_notify_cancel()
         ended = asyncio.wrap_future(outcome)
         arguments = self._run_thread, given, scope, outcome
@@ -178,11 +190,11 @@ class _ThreadHandler(ScopedHandler):
         finally:
             ended.cancel()
 
-    def _run_thread(self, given: IncomingCall | IncomingJob, scope: Scope, outcome: concurrent.futures.Future[Payload | None]) -> None:
+    def _run_thread(self, given: IncomingCall | IncomingJob, scope: Scope, outcome: concurrent.futures.Future[JobPayload | None]) -> None:
         this_thread.handler = given._cancellation
         try:
             with scope:
-                result = _wire.sendable(self._answer(given) if isinstance(given, IncomingCall) else self._work(given))
+                result = _wire.sendable(self._answer(given)) if isinstance(given, IncomingCall) else _wire.returnable(self._work(given))
                 given._cancellation.check()
             outcome.set_result(result)
         except (SystemExit, KeyboardInterrupt, StopIteration) as error:  # these would end the loop, or never arrive

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import asyncio
+import os
 import uuid
 from collections import deque
 from collections.abc import Mapping
+from pathlib import Path
 from types import MappingProxyType
 
 from .. import _wire, in_thread, sync
 from .._attempts import IncomingJob, JobHandler, attach, decode_step, encode_step, run_handler
 from .._errors import CallError, UnibusError
 from .._services import CallHandler, IncomingCall, answer
-from .._values import ABSENT, Content, Instance, Payload
+from .._values import ABSENT, Content, Instance, JobPayload, Payload
 
 _ENDPOINT = "UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY"
 _MOST_BYTES = 896 << 10
@@ -65,7 +67,7 @@ class _FakeAttempt:
     def __init__(self, steps: Mapping[str, object]) -> None:
         self.asleep = False
         self.code: str | None = None
-        self.task: asyncio.Task[Payload | None] | None = None
+        self.task: asyncio.Task[JobPayload | None] | None = None
         self.steps = {name: encode_step(name, value) for name, value in steps.items()}
         self.sleeps: dict[str, float] = {}
         self.reports: list[str] = []
@@ -109,7 +111,7 @@ class FakeJob(IncomingJob):
 
     def __init__(
         self,
-        content: Payload,
+        content: JobPayload,
         *,
         id: str | None = None,
         attempt: int = 1,
@@ -166,7 +168,7 @@ class FakeJob(IncomingJob):
             try:
                 result = await attempt.task
                 if not (attempt.asleep or attempt.code):
-                    return _limited(_content("" if result is None else result))
+                    return _content("" if result is None else result)
             except asyncio.CancelledError:
                 if not attempt.code:
                     raise
@@ -184,5 +186,7 @@ def _limited(content: Content) -> Content:
     return content
 
 
-def _content(payload: Payload | None) -> Content:
+def _content(payload: JobPayload | None) -> Content:
+    if isinstance(payload, os.PathLike):
+        return Content(Path(payload).read_bytes())
     return _wire.content({"type": "text/plain" if isinstance(payload, str) else "application/octet-stream", **_wire.payload(payload)})

@@ -1,5 +1,11 @@
 package io.unibus.cluster;
 
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.StoredFile;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import io.unibus.client.file.RoomFiles;
 import static io.nats.client.support.JsonValueUtils.readArray;
 import static io.nats.client.support.JsonValueUtils.readLong;
 import static io.nats.client.support.JsonValueUtils.readObject;
@@ -23,13 +29,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests that a node which has missed much of a history fetches it over a slow link without breaking its routes. */
+/** Tests that a node which has missed much of a history fetches it over a slow link without breaking its routes, and that an upload breaks none either. */
 @Tag("long")
 @Tag("alone")
 final class CatchUpIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int LINK_MEGABITS = 50;
+private static final int UPLOAD_MEGABITS = 100;
+private static final int UPLOAD_BYTES = 48 << 20;
     private static final int MESSAGE_BYTES = 256 << 10;
     private static final long MISSED_BYTES = 128L << 20;
     private static final RoomPolicy KEPT =
@@ -55,13 +63,37 @@ final class CatchUpIT {
         System.out.printf("CatchUpIT: caught up in %d ms%n", taken.toMillis());
         assertThat(awaitRoutes(server, late)).as("the ids of the routes").isEqualTo(routes);
         cluster.awaitRecovered();
+
+        cluster.nodes().forEach(node -> node.throttle(UPLOAD_MEGABITS));
+        uploadBesideMessages(cluster);
+        assertThat(awaitRoutes(server, late)).as("the ids of the routes after an upload").isEqualTo(routes);
+    }
+
+    private static void uploadBesideMessages(Cluster cluster) {
+        try (UnibusClient client = connect(cluster)) {
+            BusRoom other = client.createRoom(Optional.empty(), KEPT);
+            assertThat(other.publish("before")).succeedsWithin(LIMIT);
+            RoomFiles files = client.createRoom().files();
+            CompletableFuture<StoredFile> upload = CompletableFuture.supplyAsync(() -> files.put(FileUpload.of("large", new byte[UPLOAD_BYTES])));
+            List<Long> millis = new ArrayList<>();
+            do {
+                long begin = System.nanoTime();
+                assertThat(other.publish("meanwhile")).succeedsWithin(LIMIT);
+                millis.add((System.nanoTime() - begin) / 1_000_000);
+                Await.pause(Duration.ofMillis(20));
+            } while (!upload.isDone());
+            assertThat(upload.join().size()).isEqualTo(UPLOAD_BYTES);
+            Collections.sort(millis);
+            System.out.printf("CatchUpIT: %d receipts during an upload, p99 %d ms%n", millis.size(), millis.get(millis.size() * 99 / 100));
+        }
+    }
+
+    private static UnibusClient connect(Cluster cluster) {
+        return UnibusClient.builder(cluster.node(1).url()).identity(Identity.generate(Randoms.secure(Settings.random()))).stateless().connect();
     }
 
     private static void fillHistoryWithout(ClusterNode late, Cluster cluster) {
-        try (UnibusClient client = UnibusClient.builder(cluster.node(1).url())
-                .identity(Identity.generate(Randoms.secure(Settings.random())))
-                .stateless()
-                .connect()) {
+        try (UnibusClient client = connect(cluster)) {
             BusRoom room = client.createRoom(Optional.empty(), KEPT);
             assertThat(room.publish("before")).succeedsWithin(LIMIT);
             late.stop();

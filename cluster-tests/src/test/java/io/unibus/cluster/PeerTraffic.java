@@ -1,5 +1,6 @@
 package io.unibus.cluster;
 
+import java.time.Duration;
 import io.unibus.client.UnibusClient;
 
 /** One kind of work that the peers of a {@link PeerWorkload} do during faults, with the check of its promises. Thread-safe. */
@@ -11,6 +12,11 @@ interface PeerTraffic {
      * @param text a content that no other piece has
      */
     boolean attempt(int peer, String text) throws Exception;
+
+    /** Returns the time between two pieces of work of one peer. */
+default Duration pause() {
+return Duration.ofMillis(400);
+}
 
     /** Sets whether the work must fit through a congested link of 1 Mbit/s. */
     default void setSmall(boolean isSmall) {}

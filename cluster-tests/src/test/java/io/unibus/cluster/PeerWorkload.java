@@ -31,7 +31,6 @@ final class PeerWorkload implements AutoCloseable {
     /** The time within which work must succeed while a majority of the nodes is healthy. */
     static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private static final Duration PAUSE = Duration.ofMillis(400);
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(24), 256L << 20));
 
@@ -65,6 +64,7 @@ final class PeerWorkload implements AutoCloseable {
         kinds.add(CallTraffic.in(sharedRoom(RoomPolicy.DEFAULT)));
         kinds.add(JobTraffic.in(sharedRoom(KEPT)));
         kinds.add(QueueTraffic.in(sharedRoom(QueueTraffic.POLICY)));
+kinds.add(new FileTraffic(sharedRoom(RoomPolicy.DEFAULT)));
         for (PeerTraffic kind : kinds) {
             IntStream.range(0, clients.size()).forEach(peer -> beginWork(kind, peer));
         }
@@ -112,7 +112,7 @@ final class PeerWorkload implements AutoCloseable {
                 } catch (Exception e) {
                     throw new AssertionError(name + " failed at number " + number, e);
                 }
-                Await.pause(PAUSE);
+                Await.pause(kind.pause());
             }
         });
     }

@@ -28,6 +28,7 @@ final class ThreatTableTest {
         rows.addAll(rows(document, "| attack on calls |"));
         rows.addAll(rows(document, "| attack on invitations |"));
         rows.addAll(rows(document, "| attack on queues |"));
+rows.addAll(rows(document, "| attack on files |"));
 
         Set<String> tested = Stream.of(
                         EvilNodeIT.class,
@@ -36,7 +37,7 @@ final class ThreatTableTest {
                         EvilPeerIT.class,
                         EvilCallsIT.class,
                         EvilInvitationsIT.class,
-                        EvilQueueTest.class)
+                        EvilFilesIT.class, EvilQueueTest.class)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
                 .map(test -> test.getAnnotation(Threat.class))
                 .filter(Objects::nonNull)

@@ -1,5 +1,6 @@
 package io.unibus.cli.call;
 
+import io.unibus.client.file.ContentSpool;
 import io.unibus.client.ClientException;
 import java.io.InputStream;
 import io.unibus.client.CallException;

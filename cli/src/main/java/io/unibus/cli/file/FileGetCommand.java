@@ -1,5 +1,8 @@
 package io.unibus.cli.file;
 
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import io.unibus.cli.call.TransferProgress;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Command;
@@ -27,6 +30,12 @@ final class FileGetCommand extends FileRoomCommand {
         StoredFile file = files.find(nameOrId);
         if (output.equals(STANDARD_STREAM)) {
             ReplyPrinter.printWhole(files.open(file.id()));
+            return;
+        }
+        if (Files.exists(output) && !Files.isDirectory(output) && !Files.isRegularFile(output)) { // a pipe or a device
+            try (InputStream in = files.open(file.id()); OutputStream out = Files.newOutputStream(output)) {
+                in.transferTo(out);
+            }
             return;
         }
         Path saved;

@@ -1,5 +1,6 @@
 package io.unibus.gateway.http;
 
+import java.nio.file.Path;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -45,6 +46,7 @@ final class Conversation implements AutoCloseable {
     private final AtomicLong lastId = new AtomicLong();
     private final Inbox inbox = new Inbox();
     private final GatewaySession session;
+private volatile boolean hasOwnPath;
     private volatile boolean hasSucceeded;
 
     Conversation(Gateway gateway) {
@@ -67,6 +69,12 @@ final class Conversation implements AutoCloseable {
 
     void begin(String operation, JsonMap params, int bytes) {
         session.request(MAIN, operation, params, bytes);
+    }
+
+    /** Begins the request with a body that this server has put into a file. */
+    void beginWithFile(String operation, JsonMap params, Path body) {
+        hasOwnPath = true;
+        begin(operation, params.with("path", body.toString()), 0);
     }
 
     /** Begins another exchange's request, whose param {@code stream} names a stream of this conversation. */
@@ -114,7 +122,12 @@ final class Conversation implements AutoCloseable {
         }
 
         @Override
-        public void beginsAfter(Supplier<String> cursor) {
+        public boolean mayNamePaths() {
+return hasOwnPath;
+}
+
+@Override
+public void beginsAfter(Supplier<String> cursor) {
             start = Optional.of(cursor.get());
         }
 

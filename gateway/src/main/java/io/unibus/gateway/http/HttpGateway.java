@@ -1,5 +1,9 @@
 package io.unibus.gateway.http;
 
+import java.nio.file.Path;
+import io.unibus.client.file.FileUpload;
+import java.nio.file.Files;
+import java.io.OutputStream;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.loopback.Exchange;
@@ -23,7 +27,7 @@ public final class HttpGateway implements LoopbackServer.Handler {
     private static final int BODY_BYTES = 16 << 20;
 
     /** The limits of the server that this handler needs. */
-    public static final LoopbackServer.Limits LIMITS = LoopbackServer.Limits.ofBody(BODY_BYTES);
+    public static final LoopbackServer.Limits LIMITS = LoopbackServer.Limits.ofBody(FileUpload.MAX_BYTES);
 
     private static final int BODY_WAIT_SECONDS = 10;
 
@@ -52,6 +56,10 @@ public final class HttpGateway implements LoopbackServer.Handler {
         try {
             List<String> segments = RequestParams.segments(exchange.path());
             Route route = find(exchange, segments);
+if (route.operation().equals("files.put")) {
+upload(exchange, route.operation(), RequestParams.readUpload(route, exchange).withAll(route.match(segments).orElseThrow()));
+return;
+}
             byte[] body = readBody(exchange);
             JsonMap params = RequestParams.read(route, exchange, body)
                     .withAll(route.match(segments).orElseThrow());
@@ -84,7 +92,21 @@ public final class HttpGateway implements LoopbackServer.Handler {
         throw new HttpProblem(405, "method-not-allowed", "This route takes " + allowed + ".");
     }
 
+    private void upload(Exchange exchange, String operation, JsonMap params) throws IOException, InterruptedException {
+        Path body = Files.createTempFile("unibus-upload", "");
+        try (OutputStream out = Files.newOutputStream(body); Conversation conversation = new Conversation(gateway)) {
+            exchange.limitBody(body.toFile().getUsableSpace() / 2);
+            exchange.body().transferTo(out);
+            exchange.onGone(conversation::giveUp);
+            conversation.beginWithFile(operation, params, body);
+            Answers.whole(exchange, conversation);
+        } finally {
+            Files.deleteIfExists(body);
+        }
+    }
+
     private byte[] readBody(Exchange exchange) throws IOException, InterruptedException {
+        exchange.limitBody(BODY_BYTES);
         int most = exchange.header("Transfer-Encoding").isPresent()
                 ? BODY_BYTES
                 : exchange.header("Content-Length").map(Integer::parseInt).orElse(0);
@@ -100,7 +122,7 @@ public final class HttpGateway implements LoopbackServer.Handler {
 
     private void converse(Exchange exchange, String operation, JsonMap params, int bytes)
             throws IOException, InterruptedException {
-        boolean isRaw = operation.equals("call")
+        boolean isRaw = (operation.equals("call") || operation.equals("files.read"))
                 && !exchange.header("Accept").orElse("").contains(Answers.EVENT_STREAM)
                 && !params.bool("two_way").orElse(false);
         int waiting = params.bool("wait").orElse(false) ? 1 : 0;

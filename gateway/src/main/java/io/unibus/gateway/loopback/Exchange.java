@@ -34,6 +34,7 @@ public final class Exchange {
 
     private final HttpServerExchange request;
     private final LoopbackServer.Limits limits;
+    private volatile long mostBytes;
     private final ClientWatch watch;
     private final InputStream body = new Body();
     private @Nullable StreamSinkChannel answer;
@@ -42,6 +43,7 @@ public final class Exchange {
     Exchange(HttpServerExchange request, LoopbackServer.Limits limits) {
         this.request = request;
         this.limits = limits;
+this.mostBytes = limits.bodyBytes();
         this.watch = new ClientWatch(request);
     }
 
@@ -156,10 +158,16 @@ public final class Exchange {
         checkSize(request.getRequestContentLength());
     }
 
+    /** Lowers the limit of this request's body, and refuses one that has announced more. */
+    public void limitBody(long bytes) {
+        mostBytes = Math.min(mostBytes, bytes);
+        checkSize(header("Content-Length").map(Long::parseLong).orElse(0L));
+    }
+
     private void checkSize(long bytes) {
-        if (bytes > limits.bodyBytes()) {
+        if (bytes > mostBytes) {
             throw new HttpProblem(
-                    413, "too-large", "The body has more than " + limits.bodyBytes() + " bytes: send it in parts.");
+                    413, "too-large", "The body has more than " + mostBytes + " bytes: send it in parts.");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.gateway.view.FileViews;
+import java.io.UncheckedIOException;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.job.BulkSubmitException;
@@ -39,10 +41,14 @@ final class JobOperations {
 
     private JobOperations() {}
 
-    static JsonMap submit(OpenRequest request, JsonMap params) {
-        JobRequest job = JobParams.request(params);
+    static void submit(OpenRequest request, JsonMap params) {
+        JobRequest job = JobParams.request(request, params);
         JobQueue jobs = request.room(params).jobs();
-        return view(jobs, jobs.submit(job));
+        if (job.content().size() > JobRequest.MAX_BYTES) {
+request.gateway().threads().execute(() -> FileOperations.transfer(request, () -> view(jobs, jobs.submit(job))));
+} else {
+request.succeed(view(jobs, jobs.submit(job)));
+}
     }
 
     /** Stores the jobs before the first that is malformed or refused, so that the length of {@code accepted} names that one. */
@@ -58,9 +64,9 @@ final class JobOperations {
                 if (!(job instanceof JsonMap fields)) {
                     throw GatewayException.invalidParams("the field jobs must be an array of objects");
                 }
-                wellFormed.add(JobParams.request(fields));
+                wellFormed.add(JobParams.request(request, fields));
             }
-        } catch (GatewayException | IllegalArgumentException | ClientException e) {
+        } catch (GatewayException | IllegalArgumentException | UncheckedIOException | ClientException e) {
             throw GatewayException.of(e).with("accepted", store(jobs, wellFormed));
         }
         return Json.object().with("jobs", store(jobs, wellFormed));
@@ -91,7 +97,7 @@ final class JobOperations {
         return JobViews.content(find(request, params)
                 .request()
                 .orElseThrow(() -> new CallException(
-                        CallException.EXPIRED, "the job has ended, and the queue no longer has its content")));
+                        CallException.EXPIRED, "the job has ended, and the queue no longer has its content")), JobParams.takesFiles(params));
     }
 
     /** Returns the code of a method that changes one job. */
@@ -147,7 +153,7 @@ final class JobOperations {
                         params.requiredText("name"),
                         params.requiredText("cron"),
                         JobParams.zone(params),
-                        JobParams.request(params)));
+                        JobParams.request(request, params)));
     }
 
     static JsonMap schedules(OpenRequest request, JsonMap params) {
@@ -161,6 +167,7 @@ final class JobOperations {
 
     static void await(OpenRequest request, JsonMap params) {
         Optional<Duration> timeout = Params.duration(params, "timeout_ms").filter(limit -> !limit.isZero());
+boolean takesFiles = JobParams.takesFiles(params);
         CompletableFuture<JobResult> result = find(request, params).result().copy();
         request.onCutShort(
                 () -> result.completeExceptionally(new GatewayException("cancelled", "the request has ended")));
@@ -173,8 +180,7 @@ final class JobOperations {
                                 ? new CallException(
                                         CallException.DEADLINE, "the job has no result yet, and goes on: wait again")
                                 : failure)),
-                done -> new Content(done.type(), done.bytes())
-                        .toJson()
+                done -> FileViews.content(done.content(), takesFiles)
                         .with("worker", done.worker().nkey())
                         .with("attempt", done.attempt()));
     }

@@ -1,5 +1,6 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.gateway.session.OpenRequest;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
@@ -24,10 +25,9 @@ import java.util.stream.Collectors;
 final class JobParams {
     private JobParams() {}
 
-    static JobRequest request(JsonMap params) {
+    static JobRequest request(OpenRequest request, JsonMap params) {
         JobRequest job = JobRequest.to(params.requiredText("service"));
-        Optional<Content> body = Content.read(params);
-        job = body.isPresent() ? job.bytes(body.get().type(), body.get().bytes()) : job;
+job = FileOperations.contentOf(request, params).map(job::content).orElse(job);
         job = params.text("key").map(job::key).orElse(job);
         job = Params.duration(params, "lease_ms").map(job::lease).orElse(job);
         job = Params.count(params, "attempts", Integer.MAX_VALUE)
@@ -46,6 +46,10 @@ final class JobParams {
         }
         return delayed(job, params);
     }
+
+    static boolean takesFiles(JsonMap params) {
+return params.bool("takes_files").orElse(false);
+}
 
     private static JobRequest delayed(JobRequest job, JsonMap params) {
         Optional<Duration> delay = Params.duration(params, "delay_ms");

@@ -44,10 +44,9 @@ final class JobStream implements PartSink {
      * @param withdraw closes the service
      * @param patience the time for which a cancelled attempt waits for the end of the program's handler
      */
-    void run(Runnable withdraw, Duration patience) {
+    void run(Item item, Runnable withdraw, Duration patience) {
         stream.onCutShort(() -> outcome.complete(unfinished(withdraw)));
         try {
-            Item item = JobViews.incoming(job);
             if (IncomingStream.announce(service, stream, item.value(), item.bytes())) {
                 outcome.get().run();
             } else {

@@ -51,7 +51,7 @@ public final class Operations {
             entry("serve", Kind.STREAM, Place.REGISTRY, CallOperations::serve),
             plain("present", CallOperations::present),
             entry("presence", Kind.STREAM, Place.WORKER, CallOperations::presence),
-            plain("jobs.submit", JobOperations::submit),
+            entry("jobs.submit", Kind.SHORT, Place.WORKER, JobOperations::submit),
             plain("jobs.submit_all", JobOperations::submitAll),
             plain("jobs.get", JobOperations::get),
             plain("jobs.list", JobOperations::list),
@@ -69,6 +69,12 @@ public final class Operations {
             step("steps.find", WorkOperations::findStep),
             step("steps.store", WorkOperations::storeStep),
             step("sleep", WorkOperations::sleep),
+entry("reply", Kind.WAITING, Place.OWN_THREAD, WorkOperations::reply),
+entry("files.put", Kind.WAITING, Place.OWN_THREAD, FileOperations::put),
+entry("files.get", Kind.WAITING, Place.OWN_THREAD, FileOperations::get),
+entry("files.read", Kind.STREAM, Place.OWN_THREAD, FileOperations::read),
+plain("files.list", FileOperations::list),
+plain("files.delete", FileOperations::delete),
             entry("events", Kind.STREAM, Place.WORKER, Operations::events));
 
     private Operations() {}
@@ -114,7 +120,7 @@ public final class Operations {
                 .with("endpoint", request.client().endpoint().nkey())
                 .with("queues", true)
                 .with("waits", true)
-                .with("ports", true)
+                .with("ports", true).with("files", true)
                 .with("limits", GatewayLimits.toJson());
     }
 

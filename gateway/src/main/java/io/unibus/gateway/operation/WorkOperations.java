@@ -1,5 +1,8 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.gateway.view.Item;
+import io.unibus.client.job.JobContent;
+import io.unibus.gateway.view.JobViews;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.IncomingJob;
@@ -27,6 +30,7 @@ final class WorkOperations {
     static void work(OpenRequest request, JsonMap params) {
         ServiceOffer offer = JobParams.offer(params);
         boolean confirmsEnd = params.bool("confirms_end").orElse(false);
+boolean takesFiles = JobParams.takesFiles(params);
         JobQueue jobs = request.roomUntilItEnds(params).jobs();
         Duration unconfirmed = jobs.isQueue() ? UNCONFIRMED_STOP : Duration.ZERO;
         Duration patience = confirmsEnd ? Params.LONGEST : unconfirmed;
@@ -35,7 +39,10 @@ final class WorkOperations {
         Runnable withdraw = () -> offered.join().close();
         IncomingStream.offer(request, () -> {
             ServiceHandle service =
-                    jobs.work(offer, job -> running.run(() -> new JobStream(request, job).run(withdraw, patience)));
+                    jobs.work(offer, job -> running.run(() -> {
+Item item = JobViews.incoming(job, takesFiles);
+new JobStream(request, job).run(item, withdraw, patience);
+}));
             offered.complete(service);
             running.add(service);
             request.onEnd(() -> running.remove(service));
@@ -45,12 +52,23 @@ final class WorkOperations {
 
     /** Returns the code of a method whose param {@code stream} names an incoming job. */
     static BiConsumer<OpenRequest, JsonMap> onJob(BiFunction<IncomingJob, JsonMap, JsonMap> code) {
-        return (request, params) -> {
-            if (!(request.session().findIncoming(params).orElse(null) instanceof JobStream stream)) {
-                throw new GatewayException("unknown-stream", "this stream is no job, or its attempt has ended");
-            }
-            request.succeed(stream.use(job -> code.apply(job, params)));
-        };
+        return (request, params) -> request.succeed(streamOf(request, params).use(job -> code.apply(job, params)));
+    }
+
+    private static JobStream streamOf(OpenRequest request, JsonMap params) {
+        if (request.session().findIncoming(params).orElse(null) instanceof JobStream stream) {
+            return stream;
+        }
+        throw new GatewayException("unknown-stream", "this stream is no job, or its attempt has ended");
+    }
+
+    /** Sets the result before the stream finishes, so that the program learns when its file may go. */
+    static void reply(OpenRequest request, JsonMap params) {
+        JobContent content = FileOperations.requiredContent(request, params);
+        FileOperations.transfer(request, () -> streamOf(request, params).use(job -> {
+            job.replyWith(content);
+            return Json.object();
+        }));
     }
 
     static JsonMap progress(IncomingJob job, JsonMap params) {

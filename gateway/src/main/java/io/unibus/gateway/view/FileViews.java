@@ -1,5 +1,6 @@
 package io.unibus.gateway.view;
 
+import io.unibus.client.CallException;
 import java.nio.file.NoSuchFileException;
 import io.unibus.client.file.FileNotice;
 import io.unibus.client.job.JobContent;
@@ -30,6 +31,14 @@ public final class FileViews {
     /** Returns the fields that stand for a content that is a stored file; empty for any other. */
     public static Optional<JsonMap> reference(JobContent content) {
         return content.fileId().map(id -> Json.object().with("type", content.type().value()).with("file", Json.object().with("id", id).with("size", content.size())));
+    }
+
+    /** Returns a content or its reference. A program that knows no references would take one for an empty content, so it gets an error. */
+    public static JsonMap content(JobContent content, boolean takesFiles) {
+        if (content.fileId().isPresent() && !takesFiles) {
+            throw new CallException(CallException.TOO_LARGE, "the content is the stored file " + content.fileId().get() + ": upgrade the unibus package, or give takes_files");
+        }
+        return reference(content).orElseGet(() -> new Content(content.type(), content.bytes()).toJson());
     }
 
     /** Returns the failure of a local file in words. Java gives only the path for the usual ones. */

@@ -1,5 +1,7 @@
 package io.unibus.gateway.view;
 
+import java.io.UncheckedIOException;
+import java.io.IOException;
 import io.unibus.client.AmbiguousRoomException;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
@@ -94,6 +96,12 @@ public final class GatewayException extends RuntimeException {
         }
         if (failure instanceof ClientException client) {
             return new GatewayException(codeOf(client), APPLICATION_ERROR, client.getMessage(), client);
+        }
+        if (failure instanceof UncheckedIOException && failure.getCause() != null) {
+            return of(failure.getCause());
+        }
+        if (failure instanceof IOException local) {
+            return local.getCause() instanceof ClientException client ? of(client) : invalidParams(FileViews.explain(local));
         }
         if (failure instanceof IllegalArgumentException) {
             return invalidParams(String.valueOf(failure.getMessage()));

@@ -1,5 +1,6 @@
 package io.unibus.gateway.view;
 
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobRequest;
@@ -39,9 +40,8 @@ public final class JobViews {
                 .with("message", error.text());
     }
 
-    public static JsonMap content(JobRequest job) {
-        JsonMap fields = JsonViews.part(job.body())
-                .value()
+    public static JsonMap content(JobRequest job, boolean takesFiles) {
+        JsonMap fields = FileViews.content(job.content(), takesFiles)
                 .with("headers", JsonViews.headers(job.headers()))
                 .with("lease_ms", job.lease().toMillis());
         return withMillis(withMillis(fields, "time_limit_ms", job.timeLimit()), "backoff_ms", job.backoff());
@@ -51,8 +51,8 @@ public final class JobViews {
         return duration.map(given -> fields.with(name, given.toMillis())).orElse(fields);
     }
 
-    public static Item incoming(IncomingJob job) {
-        Content content = new Content(job.type(), job.bytes());
+    public static Item incoming(IncomingJob job, boolean takesFiles) {
+        JobContent content = job.content();
         JsonMap fields = Json.object()
                 .with("id", job.id())
                 .with("service", job.service())
@@ -60,7 +60,7 @@ public final class JobViews {
                 .with("submitter", job.submitter().nkey())
                 .withOptional("submitter_name", job.submitterName().map(MemberName::value))
                 .with("headers", JsonViews.headers(job.headers()));
-        return new Item(fields.withAll(content.toJson()), content.bytes().length);
+        return new Item(fields.withAll(FileViews.content(content, takesFiles)), content.fileId().isPresent() ? 0 : (int) content.size());
     }
 
     public static JsonMap schedule(JobSchedule schedule) {

@@ -386,6 +386,7 @@ paths:
         - $ref: "#/components/parameters/room"
         - $ref: "#/components/parameters/id"
         - $ref: "#/components/parameters/timeout_ms"
+        - $ref: "#/components/parameters/takes_files"
       responses:
         "200":
           description: Done.
@@ -404,6 +405,7 @@ paths:
         - $ref: "#/components/parameters/rate_starts"
         - $ref: "#/components/parameters/rate_period_ms"
         - $ref: "#/components/parameters/confirms_end"
+        - $ref: "#/components/parameters/takes_files"
       responses:
         "200":
           description: Events.
@@ -428,6 +430,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/room"
         - $ref: "#/components/parameters/id"
+        - $ref: "#/components/parameters/takes_files"
       responses:
         "200":
           description: Done.
@@ -574,6 +577,78 @@ paths:
           description: Done.
           content: {application/json: {schema: {$ref: "#/components/schemas/Sleep"}}}
         default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/files:
+    get:
+      operationId: files.list
+      summary: List the stored files
+      parameters:
+        - $ref: "#/components/parameters/room"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Files"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/files/{name}:
+    post:
+      operationId: files.put
+      summary: Store a file of up to 64 GiB, and announce it
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+        - $ref: "#/components/parameters/keep_ms"
+      requestBody: {$ref: "#/components/requestBodies/Content"}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/File"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    get:
+      operationId: files.get
+      summary: Describe the file with this name or id
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/File"}}}
+        default: {$ref: "#/components/responses/Problem"}
+    delete:
+      operationId: files.delete
+      summary: Delete the file with this name or id
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /rooms/{room}/files/{name}/content:
+    get:
+      operationId: files.read
+      summary: Download the file with this name or id; a failure breaks the connection
+      parameters:
+        - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/name"
+      responses:
+        "200":
+          description: Done.
+          content: {application/octet-stream: {}, text/event-stream: {x-item: {$ref: "#/components/schemas/Part"}}}
+        "204": {description: The file is empty.}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/reply:
+    post:
+      operationId: reply
+      summary: Set the result of an incoming job; then finish its stream without a body
+      parameters:
+        - $ref: "#/components/parameters/stream"
+      requestBody: {$ref: "#/components/requestBodies/Content"}
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
+        default: {$ref: "#/components/responses/Problem"}
   /streams/{stream}/ack:
     post:
       operationId: ack
@@ -631,7 +706,7 @@ components:
   requestBodies:
     Content:
       description: |
-        At most 16 MiB, passed as they are, with Content-Type as their type. Curl's default,
+        At most 16 MiB unless they are a file, passed as they are, with Content-Type as their type. Curl's default,
         application/x-www-form-urlencoded, means text/plain if the bytes are UTF-8.
       content: {"*/*": {}}
   responses:
@@ -686,6 +761,8 @@ components:
     key: {name: key, in: query, schema: {type: string}, description: "A second job with this key is the first."}
     lease_ms: {name: lease_ms, in: query, schema: {type: integer, format: int64}}
     attempts: {name: attempts, in: query, schema: {type: integer, format: int64}}
+    takes_files: {name: takes_files, in: query, schema: {type: boolean}, description: "Accepts `file` in place of a large content."}
+    keep_ms: {name: keep_ms, in: query, schema: {type: integer, format: int64}, description: "How long the file stays."}
     name: {name: name, in: path, required: true, schema: {type: string}}
     delay_ms: {name: delay_ms, in: query, schema: {type: integer, format: int64}, description: "How long the job waits. Needs a queue."}
     at: {name: at, in: query, schema: {type: string, format: date-time}, description: "The time until which the job waits, in place of `delay_ms`. Needs a queue."}
@@ -718,6 +795,7 @@ components:
         queues: {type: boolean}
         waits: {type: boolean}
         ports: {type: boolean}
+        files: {type: boolean}
     Limits:
       type: object
       required: [line_bytes, requests, request_bytes, streams, window_items, window_bytes]
@@ -855,6 +933,7 @@ components:
         index: {type: integer, format: int64}
         cursor: {type: string}
         seq: {type: integer, format: int64}
+        file: {$ref: "#/components/schemas/FileNotice"}
     Page:
       type: object
       required: [messages, more]
@@ -958,6 +1037,7 @@ components:
         data: {type: string}
         worker: {type: string}
         attempt: {type: integer, format: int64}
+        file: {$ref: "#/components/schemas/FileReference"}
     IncomingJob:
       type: object
       required: [stream, id, service, attempt, submitter, type, seq]
@@ -973,6 +1053,7 @@ components:
         data: {type: string}
         seq: {type: integer, format: int64}
         headers: {type: object, additionalProperties: {type: string}}
+        file: {$ref: "#/components/schemas/FileReference"}
     JobRequest:
       type: object
       required: [service]
@@ -1051,6 +1132,38 @@ components:
         lease_ms: {type: integer, format: int64}
         time_limit_ms: {type: integer, format: int64}
         backoff_ms: {type: integer, format: int64}
+        file: {$ref: "#/components/schemas/FileReference"}
+    FileReference:
+      type: object
+      required: [id, size]
+      properties:
+        id: {type: string}
+        size: {type: integer, format: int64}
+    FileNotice:
+      type: object
+      required: [id, size, name, type]
+      properties:
+        id: {type: string}
+        size: {type: integer, format: int64}
+        name: {type: string}
+        type: {type: string}
+    File:
+      type: object
+      required: [id, size, name, type, sender, sent_at]
+      properties:
+        id: {type: string}
+        size: {type: integer, format: int64}
+        name: {type: string}
+        type: {type: string}
+        sender: {type: string}
+        sender_name: {type: string}
+        sent_at: {type: string, format: date-time}
+        expires_at: {type: string, format: date-time}
+    Files:
+      type: object
+      required: [files]
+      properties:
+        files: {type: array, items: {$ref: "#/components/schemas/File"}}
     Change:
       type: object
       required: [changed]

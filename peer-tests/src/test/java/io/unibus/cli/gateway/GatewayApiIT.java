@@ -1,5 +1,6 @@
 package io.unibus.cli.gateway;
 
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.api.GatewayDescription;
@@ -91,7 +92,8 @@ final class GatewayApiIT {
         serveCalls(alice, team);
         useJobs(alice);
         useQueue(alice);
-        useSchedules(alice);
+useSchedules(alice);
+useFiles(alice, data.resolveSibling("large"));
         useInvitationStrings(alice);
         manageRooms(alice, bob.endpoint());
         Json events = alice.open("events", "");
@@ -191,6 +193,30 @@ final class GatewayApiIT {
         alice.ask("jobs.get", QUEUE + "," + idOf(alice.item(alice.open("work", QUEUE + ",'service':'tick'"))));
         alice.ask("schedules.list", QUEUE);
         alice.ask("schedules.remove", QUEUE + ",'name':'often'");
+    }
+
+    private static void useFiles(DescribedProgram alice, Path large) throws Exception {
+        String path = ",'path':'" + Files.write(large, new byte[1 << 20]) + "'";
+        String file = ROOM + ",'name':'a.txt'";
+        Json messages = alice.open("subscribe", ROOM);
+        alice.ask("files.put", ROOM + ",'name':'large'" + path);
+        alice.ask("files.put", file + ",'text':'hi','keep_ms':600000");
+        alice.item(messages);
+        alice.ask("files.get", file);
+        alice.ask("files.get", ROOM + ",'name':'large'" + path);
+        alice.item(alice.open("files.read", file));
+        alice.ask("files.list", ROOM);
+        alice.ask("files.delete", file);
+
+        String service = QUEUE + ",'service':'large'";
+        String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + path));
+        alice.ask("jobs.content", job + ",'takes_files':true");
+        String stream = "'stream':" + alice.item(alice.open("work", service + ",'takes_files':true")).get("stream").orElseThrow();
+        alice.ask("reply", stream + ",'text':'replaced'");
+        alice.ask("reply", stream + path);
+        alice.ask("finish", stream);
+        alice.ask("jobs.wait", job + ",'takes_files':true");
+        alice.error(alice.begin("jobs.wait", job));
     }
 
     private static void useInvitationStrings(DescribedProgram alice) throws Exception {

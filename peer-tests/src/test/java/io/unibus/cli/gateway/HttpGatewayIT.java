@@ -1,5 +1,6 @@
 package io.unibus.cli.gateway;
 
+import io.unibus.cli.gateway.TokenFile;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -83,6 +84,19 @@ class HttpGatewayIT {
                             .map(parameter -> parameter.path("name").asString()))
                     .containsExactlyElementsOf(route.query());
         }
+    }
+
+    @Test
+    void filesPassAsBodiesAndNeverAsPaths() throws IOException {
+        String large = "x".repeat(17 << 20);
+        assertThat(bob.ok("POST /rooms/team/files/large.txt", large).requiredInteger("size")).isEqualTo(large.length());
+        bob.ok("POST /rooms/team/files/a.json?keep_ms=600000", "{}");
+        assertThat(bob.ok("GET /rooms/team/files/a.json").text("sender_name")).contains("Bob");
+        bob.ok("DELETE /rooms/team/files/large.txt");
+        assertThat(bob.ok("GET /rooms/team/files").array("files")).hasSize(1);
+        assertThat(bob.refusal("GET /rooms/team/files/large.txt/content", "")).endsWith("file-not-found");
+        String jobs = "{\"jobs\":[{\"service\":\"a\",\"path\":\"" + directory.resolve("bob.seed") + "\"}]}";
+        assertThat(bob.refusal("POST /rooms/team/job-batches", jobs)).endsWith("invalid-params");
     }
 
     @Test

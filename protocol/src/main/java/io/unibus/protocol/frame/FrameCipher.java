@@ -1,5 +1,6 @@
 package io.unibus.protocol.frame;
 
+import io.unibus.protocol.internal.file.GcmWarmUp;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,14 +22,6 @@ final class FrameCipher {
 
     private static final int TAG_BITS = 8 * TAG_BYTES;
     private static final String ALGORITHM = "AES/GCM/NoPadding";
-    private static final int BLOCK_BYTES = 16;
-
-    /** The length from which on a frame is worth {@link #compileCipher}: others will follow. */
-    private static final int LONG_FRAME = 32 * 1024;
-    /** Twice the number of calls after which Java compiles a method, since programs can raise that. */
-    private static final int CALLS_UNTIL_COMPILED = 10_000;
-
-    private static final AtomicBoolean COMPILED = new AtomicBoolean();
 
     private final int headerBytes;
     private final Cipher cipher;
@@ -48,27 +41,8 @@ final class FrameCipher {
         }
     }
 
-    /**
-     * Has Java compile the cipher before the first long frame, which takes 40 ms. Java would do so after some thousand
-     * calls, however long each one is, and until then the cipher uses no instructions for AES: a full frame takes 4 ms
-     * instead of 0.1.
-     */
-    private static void compileCipher() throws GeneralSecurityException {
-        Cipher unused = Cipher.getInstance(ALGORITHM);
-        unused.init(
-                Cipher.ENCRYPT_MODE,
-                new SecretKeySpec(new byte[2 * BLOCK_BYTES], "AES"),
-                new GCMParameterSpec(TAG_BITS, new byte[BLOCK_BYTES]));
-        byte[] block = new byte[BLOCK_BYTES];
-        for (int i = 0; i < CALLS_UNTIL_COMPILED; i++) {
-            unused.update(block, 0, block.length, block);
-        }
-    }
-
     private void init(int mode, FrameKey key, byte[] nonce, byte[] room, byte[] frame) throws GeneralSecurityException {
-        if (frame.length >= LONG_FRAME && COMPILED.compareAndSet(false, true)) {
-            compileCipher();
-        }
+GcmWarmUp.before(frame.length);
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
         cipher.updateAAD(room);
         cipher.updateAAD(frame, 0, headerBytes);

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.file;
 
+import io.unibus.protocol.internal.file.GcmWarmUp;
 import javax.crypto.Cipher;
 import io.unibus.protocol.internal.file.FileId;
 import javax.crypto.spec.SecretKeySpec;
@@ -37,6 +38,7 @@ final class ChunkCipher {
 
     private byte[] run(int mode, int number, byte[] input) {
         try {
+GcmWarmUp.before(input.length);
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
             byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putLong(0).putInt(number).array();
             cipher.init(mode, key, new GCMParameterSpec(8 * TAG_BYTES, nonce));

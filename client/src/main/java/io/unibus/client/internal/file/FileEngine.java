@@ -61,20 +61,21 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     public StoredFile put(FileUpload upload) {
         Duration history = room.epochs().sealingState().policy().history().map(HistoryPolicy::maxAge).orElse(DEFAULT_KEEP);
         FileUpload kept = upload.keep(upload.keep().orElse(Collections.min(List.of(FileReservation.LONGEST_KEEP, Collections.max(List.of(DEFAULT_KEEP, history))))));
-        Optional<UploadJournal> journal = upload.journal().map(directory -> UploadJournal.of(directory, room.epochs().room(), upload.name()));
         return run(PATIENCE, transfer -> {
-            StoredFile file = new FileSender(room, seals, transfer, kept).send(journal);
-            announce(file);
-            if (journal.isPresent()) {
-                journal.get().delete();
+            try (UploadJournal journal = UploadJournal.open(upload, room.epochs().room()).orElse(null)) {
+                StoredFile file = new FileSender(room, seals, transfer, kept).send(Optional.ofNullable(journal));
+                announce(file);
+                if (journal != null) {
+                    journal.delete();
+                }
+                return file;
             }
-            return file;
         });
     }
 
     private void announce(StoredFile file) {
         FileNotice notice = new FileNotice(file.id(), file.name(), file.type(), file.size());
-        CompletableFuture<Receipt> sent = room.publish().apply(FrameMessage.wrap(FileNotice.TYPE, JsonWriter.object(notice::writeFields)));
+        CompletableFuture<Receipt> sent = CompletableFuture.completedFuture(FrameMessage.wrap(FileNotice.TYPE, JsonWriter.object(notice::writeFields))).thenCompose(room.publish());
         if (!room.runtime().await(sent, PATIENCE) || sent.isCompletedExceptionally()) {
             throw new OutcomeUnknownException("the file is stored as " + file.id() + ", but no node has confirmed the message that announces it: tell the members its id");
         }
@@ -132,13 +133,18 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public InputStream open(String nameOrId) {
-        return open(nameOrId, PATIENCE);
+        FileTransfer transfer = new FileTransfer(room, PATIENCE);
+        return new ChunkInput(transfer, resolve(transfer, nameOrId));
     }
 
     @Override
-    public InputStream open(String nameOrId, Duration patience) {
+    public InputStream open(String id, long size, Duration patience) {
         FileTransfer transfer = new FileTransfer(room, patience);
-        return new ChunkInput(transfer, resolve(transfer, nameOrId));
+        FileSeals.Opened opened = resolve(transfer, id);
+        if (opened.file().size() != size) {
+            throw FileProblems.damaged(opened.id(), "its job states another size");
+        }
+        return new ChunkInput(transfer, opened);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.unibus.client.internal.file;
 
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Set;
 import java.nio.file.CopyOption;
 import java.nio.file.Path;
 import java.nio.charset.StandardCharsets;
@@ -34,13 +36,16 @@ final class FileSaver {
         }
         String key = file.id() + path.getFileName();
         Path part = path.toAbsolutePath().getParent().toRealPath().resolve(".unibus-" + QueueId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
-        try (FileChannel channel = FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-            if (!lock(channel)) {
-                throw new IOException("another download writes " + path + ": wait for it");
-            }
+        Optional<Set<PosixFilePermission>> mode = Files.exists(path) && DurableFiles.isPosix(path) ? Optional.of(Files.getPosixFilePermissions(path)) : Optional.empty();
+        FileChannel channel = WorkFiles.lock(part, mode).orElseThrow(() -> new IOException("another download writes " + path + ": wait for it"));
+        try (channel) {
             fill(channel, chunks, done -> progress.moved(done, file.size()));
-            Files.move(part, path, isNamedBySender ? new CopyOption[0] : new CopyOption[] {StandardCopyOption.ATOMIC_MOVE});
-        } catch (ProblemException e) {
+            if (isNamedBySender) {
+                moveUnlessTaken(part, path);
+            } else {
+                Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
+            }
+        } catch (IOException | ProblemException e) {
             if (!ClientFailures.isTransient(e)) {
                 Files.deleteIfExists(part);
             }
@@ -50,12 +55,14 @@ final class FileSaver {
         return path;
     }
 
-    private static boolean lock(FileChannel channel) throws IOException {
+    /** Uses a link where the file system has them, since a move checks the name only before it takes it. */
+    private static void moveUnlessTaken(Path part, Path path) throws IOException {
         try {
-            return channel.tryLock() != null;
-        } catch (OverlappingFileLockException e) {
-            return false;
+            Files.createLink(path, part);
+        } catch (IOException | UnsupportedOperationException e) {
+            Files.move(part, path);
         }
+        Files.deleteIfExists(part);
     }
 
     private static void fill(FileChannel channel, ChunkReader chunks, LongConsumer progress) throws IOException {

@@ -41,13 +41,18 @@ final class FileSender {
         if (journal.isPresent()) {
             journal.get().write(descriptor);
         }
-        FileStatus status = transfer.ask(storage -> storage.reserve(id, descriptor.reservation(upload.keep())));
         try {
-            sendChunks(id, descriptor, index, status);
+            FileStatus status = transfer.ask(storage -> storage.reserve(id, descriptor.reservation(upload.keep())));
+            if (!status.isComplete()) {
+                sendChunks(id, descriptor, index, status);
+            }
             return transfer.ask(storage -> seals.open(id, storage.complete(id, seals.seal(descriptor)))).file();
         } catch (IOException | RuntimeException e) {
             if (journal.isEmpty() || (e instanceof ProblemException && !ClientFailures.isTransient(e))) {
                 abandon(id);
+if (journal.isPresent()) {
+journal.get().delete();
+}
             }
             throw e;
         }
@@ -95,6 +100,9 @@ final class FileSender {
                     transfer.tell(storage -> storage.putChunk(id, number, sealed));
                     return plain;
                 });
+            }
+            if (content.read() >= 0) {
+                throw FileProblems.changed();
             }
         }
         while (!transfer.isIdle()) {

@@ -52,7 +52,7 @@ final class FileTransfer implements AutoCloseable {
             } catch (ClientException e) {
                 long now = runtime.nanoTime();
                 failingSince = OptionalLong.of(failingSince.orElse(now));
-                if (!ClientFailures.isTransient(e) || now - failingSince.getAsLong() >= patience.toNanos()) {
+                if (!ClientFailures.isTransient(e) || ClientFailures.isMigration(e) || now - failingSince.getAsLong() >= patience.toNanos()) {
                     throw explain(e);
                 }
             }

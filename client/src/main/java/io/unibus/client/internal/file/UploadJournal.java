@@ -1,35 +1,59 @@
 package io.unibus.client.internal.file;
 
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import io.unibus.protocol.MalformedException;
-import java.io.IOException;
-import java.nio.file.StandardCopyOption;
-import io.unibus.protocol.RoomId;
+import java.nio.channels.FileChannel;
+import java.nio.channels.Channels;
 import java.util.Optional;
+import io.unibus.protocol.MalformedException;
+import java.nio.file.Files;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.file.SealedDescriptor;
+import io.unibus.client.file.FileUpload;
 import io.unibus.client.internal.queue.record.QueueId;
-/** A private file with the descriptor of an unfinished upload. If it is lost, the upload begins anew with another key. */
-record UploadJournal(Path file) {
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+/**
+ * A private, locked file with the descriptor of an unfinished upload. If it is lost, the upload begins anew with another key. Closed by
+ * whoever opened it.
+ */
+final class UploadJournal implements AutoCloseable {
 
-    static UploadJournal of(Path directory, RoomId room, String name) {
-        return new UploadJournal(directory.resolve(room + "." + QueueId.digestOf(name.getBytes(StandardCharsets.UTF_8))));
+    private final Path file;
+    private final FileChannel channel;
+
+    private UploadJournal(Path file, FileChannel channel) {
+        this.file = file;
+        this.channel = channel;
+    }
+
+    /** Opens the journal of a name; empty if the upload wants none, or another upload of that name is running. */
+    static Optional<UploadJournal> open(FileUpload upload, RoomId room) throws IOException {
+        if (upload.journal().isEmpty()) {
+            return Optional.empty();
+        }
+        Path file = Files.createDirectories(upload.journal().get()).resolve(room + "." + QueueId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)));
+        return WorkFiles.lock(file, Optional.of(PosixFilePermissions.fromString("rw-------"))).map(channel -> new UploadJournal(file, channel));
     }
 
     Optional<FileDescriptor> read() {
         try {
-            return Optional.of(FileDescriptor.decode(Files.readAllBytes(file)));
+            return Optional.of(FileDescriptor.decode(Channels.newInputStream(channel.position(0)).readNBytes(SealedDescriptor.MOST_BYTES)));
         } catch (IOException | MalformedException e) {
             return Optional.empty();
         }
     }
 
     void write(FileDescriptor descriptor) throws IOException {
-        Path draft = Files.createTempFile(Files.createDirectories(file.toAbsolutePath().getParent()), null, ".new");
-        Files.move(Files.write(draft, descriptor.encode()), file, StandardCopyOption.ATOMIC_MOVE);
+        Channels.newOutputStream(channel.truncate(0)).write(descriptor.encode());
     }
 
     void delete() throws IOException {
         Files.deleteIfExists(file);
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
     }
 }

@@ -9,7 +9,8 @@ public interface HeldFiles {
     /** Stores a content, and returns the id of its file. Gives up when no node has answered for the patience. */
     String hold(JobContent content, Duration patience);
 
-    InputStream open(String id, Duration patience);
+    /** Opens a file, which must have the size that its record states. */
+    InputStream open(String id, long size, Duration patience);
 
     /** Tells the node the position from which checkpoints decide about the file. */
     void attach(String id, long position);

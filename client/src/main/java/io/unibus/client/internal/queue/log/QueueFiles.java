@@ -63,14 +63,12 @@ public final class QueueFiles implements LedgerObserver {
 
     /** Returns the content of a record for the program, without reading its file yet. */
     public JobContent contentOf(QueueContent content, Duration patience) {
-        return content.file()
-                .map(QueueId::toString)
-                .map(id -> JobContent.stored(
-                        content.type(),
-                        new QueueInput(ByteBuffer.wrap(content.bytes())).number(),
-                        id,
-                        () -> host.files().open(id, patience)))
-                .orElseGet(() -> JobContent.of(content.type(), content.bytes()));
+        if (content.file().isEmpty()) {
+            return JobContent.of(content.type(), content.bytes());
+        }
+        String id = content.file().get().toString();
+        long size = new QueueInput(ByteBuffer.wrap(content.bytes())).number();
+        return JobContent.stored(content.type(), size, id, () -> host.files().open(id, size, patience));
     }
 
     /** Deletes the file of a content that no record with an effect names. Never blocks. */

@@ -1,0 +1,38 @@
+package io.unibus.client.internal.file;
+
+import java.nio.channels.FileChannel;
+import java.util.Set;
+import java.nio.file.attribute.PosixFilePermission;
+import io.unibus.client.internal.state.DurableFiles;
+import java.util.Optional;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.LinkOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.Path;
+import java.io.IOException;
+/** Opens the local files in which a transfer leaves its state for the next process. */
+final class WorkFiles {
+
+    private WorkFiles() {}
+
+    /** Opens or creates a file, and locks it until it is closed; empty if another transfer has it. */
+    static Optional<FileChannel> lock(Path file, Optional<Set<PosixFilePermission>> mode) throws IOException {
+        FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
+                mode.filter(given -> DurableFiles.isPosix(file)).map(PosixFilePermissions::asFileAttribute).stream().toArray(FileAttribute<?>[]::new));
+        boolean isLocked = false;
+        try {
+            isLocked = channel.tryLock() != null;
+            return isLocked ? Optional.of(channel) : Optional.empty();
+        } catch (OverlappingFileLockException e) {
+            return Optional.empty();
+        } finally {
+            if (!isLocked) {
+                channel.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.unibus.cluster;
+
+import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Map;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.io.InputStream;
+import java.io.IOException;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.BusRoom;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import io.unibus.client.file.StoredFile;
+/** Files that each peer puts and the next one reads. A file stays whole until it is deleted, and then stays away. */
+final class FileTraffic implements PeerTraffic {
+
+    private static final int TWO_CHUNKS = 260 << 10;
+
+    /** A file takes eight requests, and must leave two processors time for the other work. */
+    private static final Duration PAUSE = Duration.ofMillis(1_500);
+
+    private final List<BusRoom> rooms;
+    private final Map<String, String> kept = new ConcurrentHashMap<>();
+    private final Set<String> deleted = ConcurrentHashMap.newKeySet();
+    private volatile int padding = TWO_CHUNKS;
+
+    FileTraffic(List<BusRoom> rooms) {
+        this.rooms = rooms;
+    }
+
+    @Override
+    public boolean attempt(int peer, String text) {
+        RoomFiles files = rooms.get(peer).files();
+        boolean stays = text.hashCode() % 4 == 0;
+        String id = files.put(FileUpload.of(text, (" ".repeat(stays ? padding : 0) + text).getBytes(StandardCharsets.UTF_8))).id();
+        assertThat(read(rooms.get((peer + 1) % rooms.size()).files(), id)).isEqualTo(text);
+        if (stays) {
+            kept.put(id, text);
+        } else {
+            files.delete(id);
+            deleted.add(id);
+        }
+        return true;
+    }
+
+    @Override
+    public Duration pause() {
+        return PAUSE;
+    }
+
+    @Override
+    public void setSmall(boolean isSmall) {
+        padding = isSmall ? 0 : TWO_CHUNKS;
+    }
+
+    private static String read(RoomFiles files, String id) {
+        try (InputStream in = files.open(id)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public String judge(UnibusClient latecomer) {
+        judgeRestored(latecomer);
+        return kept.size() + " files kept and " + deleted.size() + " deleted";
+    }
+
+    @Override
+    public void judgeRestored(UnibusClient reader) {
+        RoomFiles files = reader.room(rooms.get(0).id()).files();
+        assertThat(files.list()).map(StoredFile::id).containsExactlyInAnyOrderElementsOf(kept.keySet());
+        kept.forEach((id, text) -> assertThat(read(files, id)).isEqualTo(text));
+    }
+}

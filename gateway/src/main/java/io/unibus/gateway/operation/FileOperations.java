@@ -1,0 +1,140 @@
+package io.unibus.gateway.operation;
+
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.view.Content;
+import io.unibus.client.file.FileUpload;
+import java.util.Optional;
+import io.unibus.gateway.view.JsonViews;
+import io.unibus.gateway.view.FileViews;
+import io.unibus.gateway.json.Json;
+import java.io.InputStream;
+import java.util.concurrent.Semaphore;
+import java.io.IOException;
+import io.unibus.gateway.json.JsonMap;
+import java.util.concurrent.FutureTask;
+import io.unibus.client.call.CallPart;
+import io.unibus.gateway.view.GatewayException;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.file.Path;
+import io.unibus.client.file.StoredFile;
+import io.unibus.client.job.JobContent;
+import io.unibus.client.file.RoomFiles;
+/** The methods for stored files, and for the contents of jobs that are files. */
+final class FileOperations {
+
+    private static final int PART_BYTES = 256 << 10;
+
+    /** Bounds the memory of uploads and saves. Each ends by itself, so the others can wait. */
+    private static final Semaphore TRANSFERS = new Semaphore(8, true);
+
+    /** Bounds the memory of streams, which last as long as their programs like. */
+    private static final int MOST_READS = 64;
+
+    private static final Semaphore READS = new Semaphore(MOST_READS);
+
+    private FileOperations() {}
+
+    interface Work {
+        JsonMap run() throws IOException, InterruptedException;
+    }
+
+    /** Answers a request with work on this thread, which the end of the request interrupts. */
+    private static void answer(OpenRequest request, Work work) {
+        FutureTask<Boolean> task = new FutureTask<>(() -> {
+            try {
+                request.succeed(work.run());
+            } catch (IOException | RuntimeException e) {
+                request.fail(GatewayException.of(e));
+            }
+            return true;
+        });
+        request.onCutShort(() -> task.cancel(true));
+        task.run();
+        boolean unused = Thread.interrupted();
+    }
+
+    /** Answers like {@link #answer}, when it is the turn of this transfer. */
+    static void transfer(OpenRequest request, Work work) {
+        answer(request, () -> {
+            TRANSFERS.acquire();
+            try {
+                return work.run();
+            } finally {
+                TRANSFERS.release();
+            }
+        });
+    }
+
+    private static Optional<Path> pathOf(OpenRequest request, JsonMap params) {
+        Optional<Path> path = params.text("path").map(Path::of);
+        if (path.isPresent() && !request.session().outlet().mayNamePaths()) {
+            throw GatewayException.invalidParams("only the program that has started the gateway may name a path");
+        }
+        return path;
+    }
+
+    /** Returns the body or the local file of a request; empty if it has neither. */
+    static Optional<JobContent> contentOf(OpenRequest request, JsonMap params) {
+        Optional<Content> body = Content.read(params);
+        Optional<Path> path = pathOf(request, params);
+        if (body.isPresent() && path.isPresent()) {
+            throw GatewayException.invalidParams("give a body or a path, not both");
+        }
+        return body.map(given -> JobContent.of(given.type(), given.bytes()))
+                .or(() -> path.map(file -> JobContent.of(params.text("type").map(MessageType::new).orElse(MessageType.BYTES), file)));
+    }
+
+    static JobContent requiredContent(OpenRequest request, JsonMap params) {
+        return contentOf(request, params).orElseThrow(() -> GatewayException.invalidParams("give text, data or a path"));
+    }
+
+    static void put(OpenRequest request, JsonMap params) {
+        JobContent content = requiredContent(request, params);
+        FileUpload named = FileUpload.of(params.requiredText("name"), content.size(), content::stream);
+        FileUpload typed = params.text("type").isPresent() ? named.type(content.type()) : named;
+        FileUpload upload = Params.duration(params, "keep_ms").map(typed::keep).orElse(typed);
+        transfer(request, () -> FileViews.file(request.room(params).files().put(upload)));
+    }
+
+    static void get(OpenRequest request, JsonMap params) {
+        RoomFiles files = request.room(params).files();
+        Optional<Path> target = pathOf(request, params);
+        StoredFile file = files.find(params.requiredText("name"));
+        if (target.isEmpty()) {
+            request.succeed(FileViews.file(file));
+        } else {
+            transfer(request, () -> FileViews.file(file).with("path", files.download(file.id(), target.get()).toString()));
+        }
+    }
+
+    static void read(OpenRequest request, JsonMap params) {
+        if (!READS.tryAcquire()) {
+            throw new GatewayException("overloaded", MOST_READS + " files are being read as streams: close some, or save them to paths");
+        }
+        try {
+            answer(request, () -> passParts(request, request.room(params).files(), params.requiredText("name")));
+        } finally {
+            READS.release();
+        }
+    }
+
+    private static JsonMap passParts(OpenRequest request, RoomFiles files, String name) throws IOException, InterruptedException {
+        try (InputStream in = files.open(name)) {
+            request.items().open();
+            byte[] part = in.readNBytes(PART_BYTES);
+            while (part.length > 0 && request.items().put(JsonViews.part(new CallPart(MessageType.BYTES, part)))) {
+                part = in.readNBytes(PART_BYTES);
+            }
+            return Json.object();
+        }
+    }
+
+    static JsonMap list(OpenRequest request, JsonMap params) {
+        return Json.object().with("files", JsonViews.list(request.room(params).files().list(), FileViews::file));
+    }
+
+    static JsonMap delete(OpenRequest request, JsonMap params) {
+        request.room(params).files().delete(params.requiredText("name"));
+        return Json.object();
+    }
+}

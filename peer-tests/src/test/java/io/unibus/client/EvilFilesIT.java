@@ -1,0 +1,235 @@
+package io.unibus.client;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import io.unibus.client.file.StoredFile;
+import io.unibus.client.file.FileUpload;
+import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import io.unibus.protocol.internal.file.FileReservation;
+import java.nio.file.FileAlreadyExistsException;
+import java.util.HexFormat;
+import javax.crypto.spec.GCMParameterSpec;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterAll;
+import java.util.Objects;
+import io.unibus.node.TestNode;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.Map;
+import java.nio.ByteBuffer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Timeout;
+import java.io.InputStream;
+import io.unibus.client.Identity;
+import java.nio.file.Files;
+import io.unibus.client.ProblemException;
+import java.util.ArrayDeque;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Deque;
+import java.io.IOException;
+import java.io.ByteArrayInputStream;
+import io.unibus.client.file.RoomFiles;
+import java.util.Arrays;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.AfterEach;
+import io.unibus.client.ClientException;
+import javax.crypto.Cipher;
+import io.unibus.client.BusRoom;
+import java.util.Random;
+import java.util.stream.IntStream;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.unibus.client.UnibusClient;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+/** Tests files through a node that lies when it is told to. Alice owns each room, and Bob is a member. */
+@Timeout(90)
+final class EvilFilesIT {
+
+    private static final int CHUNK = FileReservation.PLAIN_BYTES;
+    private static final String CHUNKS = "GET /rooms/.*/chunks/.*";
+    private static final Deque<AutoCloseable> OPENED = new ArrayDeque<>();
+
+    @SuppressWarnings("NullAway.Init")
+    private static EvilNode node;
+
+    private final UnibusClient clientOfBob = connect();
+    private final BusRoom alice = connect().createRoom();
+    private final RoomFiles bob = invite(clientOfBob);
+    private final byte[] content = new byte[7 * CHUNK + 5];
+    private final Path directory;
+
+    EvilFilesIT(@TempDir Path directory) {
+        this.directory = directory;
+        new Random(1).nextBytes(content);
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws IOException {
+        TestNode honest = TestNode.start(data.resolve("data"), Map.of());
+        OPENED.push(honest);
+        node = EvilNode.before(honest);
+        OPENED.push(node);
+    }
+
+    @AfterEach
+    void repent() {
+        node.repent();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        while (!OPENED.isEmpty()) {
+            OPENED.pop().close();
+        }
+    }
+
+    @Test
+    @Threat("read a file's name, type or content")
+    void nodeSeesNoPlaintext() throws IOException {
+        StoredFile file = alice.files().put("salaries.pdf", new ByteArrayInputStream("a secret sum".getBytes(StandardCharsets.UTF_8)));
+        assertThat(bob.download(file.id(), directory)).hasContent("a secret sum");
+        assertThat(Stream.of("salaries", "application/pdf", "a secret sum").filter(node.passed()::contains)).isEmpty();
+    }
+
+    @Test
+    @Threat("change, swap, reorder, truncate or withhold chunks")
+    void wrongChunksGiveAnErrorAndNoFile() throws IOException {
+        String id = put("one");
+        List<byte[]> own = chunksOf(id);
+        byte[] flipped = own.get(2).clone();
+        flipped[9] ^= 1;
+        for (byte[] wrong : List.of(flipped, chunksOf(put("other")).get(2), own.get(3), Arrays.copyOf(own.get(2), 100), new byte[0])) {
+            node.answer("GET .*/chunks/2", (request, truth) -> wrong);
+            assertCode(() -> bob.download(id, directory), "file-damaged");
+            assertThat(directory).isEmptyDirectory();
+            try (InputStream in = bob.open(id)) {
+                assertThatThrownBy(in::readAllBytes).hasMessageContaining("chunk 2");
+                assertThatThrownBy(in::read).as("a read after the failure").hasMessageContaining("chunk 2");
+            }
+        }
+    }
+
+    @Test
+    @Threat("encrypt other content with the file's key")
+    void keyDoesNotSufficeToChangeAFile() throws Exception {
+        byte[] key = stopUpload();
+        String id = alice.files().put(resumable()).id();
+        for (int number : List.of(0, 8)) { // content and index
+            Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+            cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, ByteBuffer.allocate(12).putInt(8, number).array()));
+            cipher.updateAAD(HexFormat.of().parseHex(id));
+            byte[] forged = cipher.doFinal(new byte[number == 0 ? CHUNK : 8 * 32]);
+            node.answer("GET .*/chunks/" + number, (request, truth) -> forged);
+            assertThatThrownBy(() -> bob.download(id, directory)).hasMessageContaining((number == 0 ? "chunk 0" : "index") + " has another hash");
+        }
+    }
+
+    @Test
+    @Threat({"show another file under an id", "send a file under another's file name"})
+    void oneFileCannotStandForAnother() {
+        String id = put("report");
+        String other = bob.put(FileUpload.of("report", new byte[1])).id();
+        assertCode(() -> bob.find("report"), "file-ambiguous");
+        AtomicReference<byte[]> first = new AtomicReference<>();
+        node.answer("GET .*/files/\\w+", (request, truth) -> Objects.requireNonNullElse(first.compareAndExchange(null, truth), truth));
+        assertThat(bob.find(other).size()).isEqualTo(1);
+        assertCode(() -> bob.find(id), "file-damaged");
+    }
+
+    @Test
+    @Threat("choose a directory or replace a file by its name")
+    void namesStayInTheDirectory() {
+        Map.of("../x", "_._x", "-", "_", ".bashrc", "_bashrc", "a\nb", "a_b").forEach((name, safe) -> {
+            var unused = alice.files().put(FileUpload.of(name, new byte[0]));
+            assertThat(bob.download(name, directory)).isEqualTo(directory.resolve(safe)).isEmptyFile();
+            assertThatThrownBy(() -> bob.download(name, directory)).hasCauseInstanceOf(FileAlreadyExistsException.class);
+        });
+    }
+
+    @Test
+    @Threat("fetch a file after a removal")
+    void rekeysKeepFilesForMembersOnly() {
+        String id = put("old");
+        IntStream.range(0, 3).forEach(i -> alice.rekey());
+        RoomFiles newcomer = invite(connect());
+        assertThat(bob.download(id, directory)).hasBinaryContent(content);
+        assertThat(alice.files().list()).hasSize(1);
+        assertThat(newcomer.list()).isEmpty();
+        assertCode(() -> newcomer.find(id), "file-unreadable");
+        assertCode(() -> bob.delete(id), "file-sender-only");
+        alice.remove(clientOfBob.endpoint());
+        assertThatThrownBy(() -> bob.open(id)).isInstanceOf(ClientException.class);
+    }
+
+    @Test
+    void transfersResume() throws IOException {
+        var unused = stopUpload();
+        String id = alice.files().put(resumable()).id();
+        assertThatThrownBy(() -> bob.download(id, directory, EvilFilesIT::stopEarly)).isInstanceOf(CancellationException.class);
+        assertThat(directory.resolve("large")).doesNotExist();
+        assertThat(bob.download(id, directory)).hasBinaryContent(content);
+        assertThat(directory.toFile().list()).containsExactly("large");
+        assertThat(node.requests()).filteredOn(request -> request.endsWith("/chunks/0") && request.contains(alice.id().value())).hasSize(2);
+    }
+
+    @Test
+    void changedSourceGetsAnotherKeyOrNoFile() throws IOException {
+        byte[] key = stopUpload();
+        content[6 * CHUNK]++;
+        assertThat(stopUpload()).isNotEqualTo(key);
+        assertThat(node.writes()).anyMatch(request -> request.startsWith("DELETE /rooms/" + alice.id()));
+        assertCode(() -> alice.files().put(resumable().progress((done, total) -> content[7 * CHUNK]++)), "file-changed");
+        assertThat(bob.list()).isEmpty();
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    private FileUpload resumable() {
+        return FileUpload.of("large", content).journal(directory);
+    }
+
+    /** Stops an upload after its first chunk, and returns its key, which ends the journal. */
+    private byte[] stopUpload() throws IOException {
+        assertThatThrownBy(() -> alice.files().put(resumable().progress(EvilFilesIT::stopEarly))).isInstanceOf(CancellationException.class);
+        try (Stream<Path> files = Files.list(directory)) {
+            byte[] journal = Files.readAllBytes(files.findFirst().orElseThrow());
+            return Arrays.copyOfRange(journal, journal.length - 32, journal.length);
+        }
+    }
+
+    private static void stopEarly(long done, long total) {
+        if (done > 0 && done < total) {
+            throw new CancellationException();
+        }
+    }
+
+    private List<byte[]> chunksOf(String id) throws IOException {
+        Map<String, byte[]> seen = new ConcurrentSkipListMap<>();
+        node.answer(CHUNKS, (request, truth) -> seen.computeIfAbsent(request.getPath(), first -> truth));
+        try (InputStream in = bob.open(id)) {
+            assertThat(Arrays.mismatch(in.readAllBytes(), content)).isEqualTo(-1);
+        }
+        node.repent();
+        return List.copyOf(seen.values());
+    }
+
+    private String put(String name) {
+        return alice.files().put(FileUpload.of(name, content)).id();
+    }
+
+    private RoomFiles invite(UnibusClient guest) {
+        alice.invite(guest.endpoint());
+        return guest.room(alice.id()).files();
+    }
+
+    private static UnibusClient connect() {
+        UnibusClient client = UnibusClient.builder(node.http()).identity(Identity.generate(new SecureRandom())).stateless().connect();
+        OPENED.push(client);
+        return client;
+    }
+
+    private static void assertCode(Runnable action, String code) {
+        assertThatThrownBy(action::run).isInstanceOf(ProblemException.class).hasMessageEndingWith("(" + code + ")");
+    }
+}

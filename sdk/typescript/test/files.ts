@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { createReadStream } from 'node:fs';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { sharedRoom, test } from './fixture.js';
+
+async function inDirectory(work: (directory: string) => Promise<void>): Promise<void> {
+  const directory = await mkdtemp(join(tmpdir(), 'files-'));
+  await work(directory).finally(() => rm(directory, { recursive: true }));
+}
+
+test('files pass as paths and as streams', () =>
+  inDirectory(async (directory) => {
+    const [mine, theirs] = await sharedRoom('files', { history: true });
+    const bytes = Buffer.alloc(1_500_000, 'abcdefg');
+    const path = join(directory, 'report.pdf');
+    await writeFile(path, bytes);
+    const report = await mine.files.put(path, { keepMs: 3_600_000 });
+    await mine.files.put(createReadStream(path), { name: '../copy' });
+
+    assert.deepEqual((await theirs.page()).messages[0]?.file, {
+      id: report.id,
+      name: 'report.pdf',
+      type: 'application/pdf',
+      size: bytes.length,
+    });
+    assert(bytes.equals(await buffer(theirs.files.read(report.id))));
+    assert(bytes.equals(await readFile(await theirs.files.get('../copy', directory))));
+    await assert.rejects(theirs.files.get('report.pdf', directory), /is not replaced/);
+    await mine.files.delete('../copy');
+    assert.deepEqual(await theirs.files.list(), [await theirs.files.find('report.pdf')]);
+    await assert.rejects(buffer(theirs.files.read('../copy')), { code: 'file-not-found' });
+  }));
+
+test('jobs and results have any size', () =>
+  inDirectory(async (directory) => {
+    const [mine, theirs] = await sharedRoom('files.jobs', { queue: true });
+    await theirs.work('copy', async (job) => {
+      const path = join(directory, job.id);
+      await writeFile(path, job.chunks());
+      return { path, type: job.type };
+    });
+    const texts = ['small', 'x'.repeat(1 << 20)];
+    for (const [index, job] of (await mine.submitAll(texts.map((body) => ({ service: 'copy', body })))).entries()) {
+      const { text, type } = await job.result();
+      assert(text === texts[index] && type === 'text/plain');
+    }
+
+    const bytes = Buffer.alloc(17 << 20, 'abcdefg');
+    const large = await (await mine.submit('copy', bytes)).result();
+    assert.throws(() => large.data, { code: 'too-large' });
+    assert(bytes.equals(await buffer(large.chunks())));
+  }));
