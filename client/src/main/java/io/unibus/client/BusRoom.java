@@ -1,6 +1,5 @@
 package io.unibus.client;
 
-import io.unibus.client.file.RoomFiles;
 import io.unibus.client.call.CallHandler;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
@@ -9,6 +8,7 @@ import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.PresenceEvent;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.file.RoomFiles;
 import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.client.internal.room.OperationPolicy;
 import io.unibus.client.job.JobQueue;

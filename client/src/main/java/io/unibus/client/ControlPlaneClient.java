@@ -1,8 +1,8 @@
 package io.unibus.client;
 
-import io.unibus.client.internal.http.FileStorage;
 import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.ControlPlane;
+import io.unibus.client.internal.http.FileStorage;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HttpQueueStorage;
 import io.unibus.client.internal.http.NodeHttp;
@@ -458,11 +458,11 @@ public final class ControlPlaneClient {
         @Override
         public QueueStorage queue(RoomId room) {
             return new HttpQueueStorage(http, room);
-}
+        }
 
-@Override
-public FileStorage files(RoomId room) {
-return new FileStorage(http, room);
+        @Override
+        public FileStorage files(RoomId room) {
+            return new FileStorage(http, room);
         }
     }
 }

@@ -95,11 +95,11 @@ public final class RoomMessage {
     /** Returns a copy of its bytes. */
     public byte[] bytes() {
         return content.bytes();
-}
+    }
 
     /** Returns the file that it announces, if it does. */
-public Optional<FileNotice> file() {
-return FileNotice.of(content);
+    public Optional<FileNotice> file() {
+        return FileNotice.of(content);
     }
 
     /** Returns sender and length, and never the content, which only members may read. */

@@ -43,7 +43,7 @@ final class LayersTest {
             "queue.worker",
             "queue",
             "job.history",
-"file",
+            "file",
             "room");
 
     private static final int MOST_FILES = 55;

@@ -1,15 +1,14 @@
 package io.unibus.client;
 
-import java.nio.charset.StandardCharsets;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
-import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

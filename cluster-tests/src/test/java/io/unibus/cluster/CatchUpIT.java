@@ -1,11 +1,5 @@
 package io.unibus.cluster;
 
-import io.unibus.client.file.FileUpload;
-import io.unibus.client.file.StoredFile;
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import io.unibus.client.file.RoomFiles;
 import static io.nats.client.support.JsonValueUtils.readArray;
 import static io.nats.client.support.JsonValueUtils.readLong;
 import static io.nats.client.support.JsonValueUtils.readObject;
@@ -20,11 +14,17 @@ import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.client.file.StoredFile;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,8 +36,8 @@ final class CatchUpIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int LINK_MEGABITS = 50;
-private static final int UPLOAD_MEGABITS = 100;
-private static final int UPLOAD_BYTES = 48 << 20;
+    private static final int UPLOAD_MEGABITS = 100;
+    private static final int UPLOAD_BYTES = 48 << 20;
     private static final int MESSAGE_BYTES = 256 << 10;
     private static final long MISSED_BYTES = 128L << 20;
     private static final RoomPolicy KEPT =
@@ -66,7 +66,9 @@ private static final int UPLOAD_BYTES = 48 << 20;
 
         cluster.nodes().forEach(node -> node.throttle(UPLOAD_MEGABITS));
         uploadBesideMessages(cluster);
-        assertThat(awaitRoutes(server, late)).as("the ids of the routes after an upload").isEqualTo(routes);
+        assertThat(awaitRoutes(server, late))
+                .as("the ids of the routes after an upload")
+                .isEqualTo(routes);
     }
 
     private static void uploadBesideMessages(Cluster cluster) {
@@ -74,7 +76,8 @@ private static final int UPLOAD_BYTES = 48 << 20;
             BusRoom other = client.createRoom(Optional.empty(), KEPT);
             assertThat(other.publish("before")).succeedsWithin(LIMIT);
             RoomFiles files = client.createRoom().files();
-            CompletableFuture<StoredFile> upload = CompletableFuture.supplyAsync(() -> files.put(FileUpload.of("large", new byte[UPLOAD_BYTES])));
+            CompletableFuture<StoredFile> upload =
+                    CompletableFuture.supplyAsync(() -> files.put(FileUpload.of("large", new byte[UPLOAD_BYTES])));
             List<Long> millis = new ArrayList<>();
             do {
                 long begin = System.nanoTime();
@@ -84,12 +87,17 @@ private static final int UPLOAD_BYTES = 48 << 20;
             } while (!upload.isDone());
             assertThat(upload.join().size()).isEqualTo(UPLOAD_BYTES);
             Collections.sort(millis);
-            System.out.printf("CatchUpIT: %d receipts during an upload, p99 %d ms%n", millis.size(), millis.get(millis.size() * 99 / 100));
+            System.out.printf(
+                    "CatchUpIT: %d receipts during an upload, p99 %d ms%n",
+                    millis.size(), millis.get(millis.size() * 99 / 100));
         }
     }
 
     private static UnibusClient connect(Cluster cluster) {
-        return UnibusClient.builder(cluster.node(1).url()).identity(Identity.generate(Randoms.secure(Settings.random()))).stateless().connect();
+        return UnibusClient.builder(cluster.node(1).url())
+                .identity(Identity.generate(Randoms.secure(Settings.random())))
+                .stateless()
+                .connect();
     }
 
     private static void fillHistoryWithout(ClusterNode late, Cluster cluster) {

@@ -1,20 +1,22 @@
 package io.unibus.cluster;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
-import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.io.InputStream;
-import java.io.IOException;
-import io.unibus.client.UnibusClient;
-import io.unibus.client.file.RoomFiles;
-import io.unibus.client.file.FileUpload;
+
 import io.unibus.client.BusRoom;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.client.file.StoredFile;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import io.unibus.client.file.StoredFile;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
 /** Files that each peer puts and the next one reads. A file stays whole until it is deleted, and then stays away. */
 final class FileTraffic implements PeerTraffic {
 
@@ -36,7 +38,9 @@ final class FileTraffic implements PeerTraffic {
     public boolean attempt(int peer, String text) {
         RoomFiles files = rooms.get(peer).files();
         boolean stays = text.hashCode() % 4 == 0;
-        String id = files.put(FileUpload.of(text, (" ".repeat(stays ? padding : 0) + text).getBytes(StandardCharsets.UTF_8))).id();
+        String id = files.put(
+                        FileUpload.of(text, (" ".repeat(stays ? padding : 0) + text).getBytes(StandardCharsets.UTF_8)))
+                .id();
         assertThat(read(rooms.get((peer + 1) % rooms.size()).files(), id)).isEqualTo(text);
         if (stays) {
             kept.put(id, text);

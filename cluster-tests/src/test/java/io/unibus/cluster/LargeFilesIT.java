@@ -1,28 +1,30 @@
 package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.io.File;
-import java.nio.file.Files;
-import java.util.Objects;
-import org.junit.jupiter.api.extension.RegisterExtension;
-import java.io.IOException;
-import io.unibus.client.job.JobRequest;
-import io.unibus.client.UnibusClient;
-import io.unibus.protocol.Subject;
-import java.util.SplittableRandom;
-import java.nio.file.Path;
+
 import io.unibus.client.BusRoom;
-import org.junit.jupiter.api.Tag;
 import io.unibus.client.Identity;
-import java.time.Duration;
-import java.io.OutputStream;
-import java.util.Map;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.net.URI;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.Subject;
 import io.unibus.protocol.frame.MessageType;
-import java.util.stream.Stream;
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
 /** Tests a large job and a large file through the launcher, on one cluster. Long variant: {@code -Dunibus.file.mebibytes=2048}. */
 @Tag("long")
 final class LargeFilesIT {
@@ -57,7 +59,11 @@ final class LargeFilesIT {
         Identity bob = Identity.create(scenario.directory("bob.seed"));
         Path content = randomFile("job", 50_000_000);
         String job = submitAndExport(alice, content);
-        Cluster cluster = scenario.aCluster().withNodes(3).with("--user-max-file-bytes", "4G").start().awaitReady();
+        Cluster cluster = scenario.aCluster()
+                .withNodes(3)
+                .with("--user-max-file-bytes", "4G")
+                .start()
+                .awaitReady();
         cluster.awaitReplicas(3);
         succeed(snapshot("import", cluster.node(1).dataDirectory()));
         try (UnibusClient bus = connect(cluster.node(1).url(), alice)) {
@@ -65,7 +71,16 @@ final class LargeFilesIT {
         }
 
         Path result = scenario.directory("result");
-        tools.run(SdkTools.PYTHON.resolve("src"), "python3", "-c", WORKER, Unibus.root().resolve("bin/unibus").toString(), cluster.node(2).url().toString(), scenario.directory("bob.seed").toString(), job, result.toString());
+        tools.run(
+                SdkTools.PYTHON.resolve("src"),
+                "python3",
+                "-c",
+                WORKER,
+                Unibus.root().resolve("bin/unibus").toString(),
+                cluster.node(2).url().toString(),
+                scenario.directory("bob.seed").toString(),
+                job,
+                result.toString());
         assertThat(Files.mismatch(result, content)).isEqualTo(-1);
 
         passFileThroughKills(cluster);
@@ -76,7 +91,9 @@ final class LargeFilesIT {
         String id;
         try (UnibusClient bus = connect(old.awaitReady().http(), alice)) {
             BusRoom room = bus.createRoom(Optional.of(new Subject("team")), QueueTraffic.POLICY);
-            id = room.jobs().submit(JobRequest.to("copy").file(MessageType.BYTES, content)).id();
+            id = room.jobs()
+                    .submit(JobRequest.to("copy").file(MessageType.BYTES, content))
+                    .id();
             room.rekey();
         }
         succeed(snapshot("export", old.dataDirectory()));
@@ -90,35 +107,53 @@ final class LargeFilesIT {
         Files.writeString(scenario.directory("put"), "exec \"$@\" put team source --name '" + NAME + "'");
         Files.writeString(scenario.directory("get"), "\"$@\" get team '" + NAME + "' && mv '" + NAME + "' copy");
         cluster.awaitSafeToStop(cluster.node(1));
-        Process put = file("put", "alice", cluster.node(1)).redirectErrorStream(true).redirectOutput(scenario.logs().resolve("put.txt").toFile()).start();
+        Process put = file("put", "alice", cluster.node(1))
+                .redirectErrorStream(true)
+                .redirectOutput(scenario.logs().resolve("put.txt").toFile())
+                .start();
         scenario.closeAfterwards(put::destroyForcibly);
         long before = storedBytes(cluster.node(3));
         Await.until("a sixth of the file", LIMIT, () -> storedBytes(cluster.node(3)) > before + FILE_BYTES / 6);
         cluster.node(1).killHost();
         long atKill = storedBytes(cluster.node(3));
         Await.until("the upload to go on", LIMIT, () -> storedBytes(cluster.node(3)) > atKill + FILE_BYTES / 12);
-        assertThat(put.destroyForcibly().waitFor()).as("the exit code of the killed command").isEqualTo(137);
+        assertThat(put.destroyForcibly().waitFor())
+                .as("the exit code of the killed command")
+                .isEqualTo(137);
 
         succeed(file("put", "alice", cluster.node(2)));
-        assertThat(storedBytes(cluster.node(3)) - before).as("the bytes of both uploads").isLessThan(FILE_BYTES * 11 / 10);
+        assertThat(storedBytes(cluster.node(3)) - before)
+                .as("the bytes of both uploads")
+                .isLessThan(FILE_BYTES * 11 / 10);
         succeed(file("get", "bob", cluster.node(3)));
         assertThat(Files.mismatch(scenario.directory("copy"), source)).isEqualTo(-1);
     }
 
     private static long storedBytes(ClusterNode node) {
-        File[] blocks = node.dataDirectory().resolve("jetstream/jetstream/HISTORY/streams/FILE_CHUNKS/msgs").toFile().listFiles();
+        File[] blocks = node.dataDirectory()
+                .resolve("jetstream/jetstream/HISTORY/streams/FILE_CHUNKS/msgs")
+                .toFile()
+                .listFiles();
         return Stream.of(Objects.requireNonNull(blocks)).mapToLong(File::length).sum();
     }
 
     private ProcessBuilder file(String script, String person, ClusterNode node) {
-        ProcessBuilder command = scenario.unibus().builder(List.of("file")).directory(scenario.root().toFile());
+        ProcessBuilder command = scenario.unibus()
+                .builder(List.of("file"))
+                .directory(scenario.root().toFile());
         command.command().addAll(0, List.of("sh", "./" + script));
         command.environment().putAll(Map.of("UNIBUS_URL", node.url().toString(), "UNIBUS_IDENTITY", person + ".seed"));
         return command;
     }
 
     private ProcessBuilder snapshot(String verb, Path data) {
-        return scenario.unibus().builder(List.of("snapshot", verb, scenario.directory("backup.unibus").toString(), "--data-dir", data.toString()));
+        return scenario.unibus()
+                .builder(List.of(
+                        "snapshot",
+                        verb,
+                        scenario.directory("backup.unibus").toString(),
+                        "--data-dir",
+                        data.toString()));
     }
 
     private void succeed(ProcessBuilder command) {

@@ -1,7 +1,7 @@
 package io.unibus.cluster;
 
-import java.time.Duration;
 import io.unibus.client.UnibusClient;
+import java.time.Duration;
 
 /** One kind of work that the peers of a {@link PeerWorkload} do during faults, with the check of its promises. Thread-safe. */
 interface PeerTraffic {
@@ -14,9 +14,9 @@ interface PeerTraffic {
     boolean attempt(int peer, String text) throws Exception;
 
     /** Returns the time between two pieces of work of one peer. */
-default Duration pause() {
-return Duration.ofMillis(400);
-}
+    default Duration pause() {
+        return Duration.ofMillis(400);
+    }
 
     /** Sets whether the work must fit through a congested link of 1 Mbit/s. */
     default void setSmall(boolean isSmall) {}

@@ -64,7 +64,7 @@ final class PeerWorkload implements AutoCloseable {
         kinds.add(CallTraffic.in(sharedRoom(RoomPolicy.DEFAULT)));
         kinds.add(JobTraffic.in(sharedRoom(KEPT)));
         kinds.add(QueueTraffic.in(sharedRoom(QueueTraffic.POLICY)));
-kinds.add(new FileTraffic(sharedRoom(RoomPolicy.DEFAULT)));
+        kinds.add(new FileTraffic(sharedRoom(RoomPolicy.DEFAULT)));
         for (PeerTraffic kind : kinds) {
             IntStream.range(0, clients.size()).forEach(peer -> beginWork(kind, peer));
         }

@@ -1,48 +1,45 @@
 package io.unibus.client;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import io.unibus.client.file.StoredFile;
-import io.unibus.client.file.FileUpload;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
-import io.unibus.protocol.internal.file.FileReservation;
-import java.nio.file.FileAlreadyExistsException;
-import java.util.HexFormat;
-import javax.crypto.spec.GCMParameterSpec;
-import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterAll;
-import java.util.Objects;
-import io.unibus.node.TestNode;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import java.nio.ByteBuffer;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Timeout;
-import java.io.InputStream;
-import io.unibus.client.Identity;
-import java.nio.file.Files;
-import io.unibus.client.ProblemException;
-import java.util.ArrayDeque;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.Deque;
-import java.io.IOException;
-import java.io.ByteArrayInputStream;
-import io.unibus.client.file.RoomFiles;
-import java.util.Arrays;
-import javax.crypto.spec.SecretKeySpec;
-import org.junit.jupiter.api.AfterEach;
-import io.unibus.client.ClientException;
-import javax.crypto.Cipher;
-import io.unibus.client.BusRoom;
-import java.util.Random;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
-import io.unibus.client.UnibusClient;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.client.file.StoredFile;
+import io.unibus.node.TestNode;
+import io.unibus.protocol.internal.file.FileReservation;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Tests files through a node that lies when it is told to. Alice owns each room, and Bob is a member. */
 @Timeout(90)
 final class EvilFilesIT {
@@ -88,9 +85,11 @@ final class EvilFilesIT {
     @Test
     @Threat("read a file's name, type or content")
     void nodeSeesNoPlaintext() throws IOException {
-        StoredFile file = alice.files().put("salaries.pdf", new ByteArrayInputStream("a secret sum".getBytes(StandardCharsets.UTF_8)));
+        StoredFile file = alice.files()
+                .put("salaries.pdf", new ByteArrayInputStream("a secret sum".getBytes(StandardCharsets.UTF_8)));
         assertThat(bob.download(file.id(), directory)).hasContent("a secret sum");
-        assertThat(Stream.of("salaries", "application/pdf", "a secret sum").filter(node.passed()::contains)).isEmpty();
+        assertThat(Stream.of("salaries", "application/pdf", "a secret sum").filter(node.passed()::contains))
+                .isEmpty();
     }
 
     @Test
@@ -100,7 +99,8 @@ final class EvilFilesIT {
         List<byte[]> own = chunksOf(id);
         byte[] flipped = own.get(2).clone();
         flipped[9] ^= 1;
-        for (byte[] wrong : List.of(flipped, chunksOf(put("other")).get(2), own.get(3), Arrays.copyOf(own.get(2), 100), new byte[0])) {
+        for (byte[] wrong : List.of(
+                flipped, chunksOf(put("other")).get(2), own.get(3), Arrays.copyOf(own.get(2), 100), new byte[0])) {
             node.answer("GET .*/chunks/2", (request, truth) -> wrong);
             assertCode(() -> bob.download(id, directory), "file-damaged");
             assertThat(directory).isEmptyDirectory();
@@ -118,11 +118,16 @@ final class EvilFilesIT {
         String id = alice.files().put(resumable()).id();
         for (int number : List.of(0, 8)) { // content and index
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-            cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, ByteBuffer.allocate(12).putInt(8, number).array()));
+            cipher.init(
+                    Cipher.ENCRYPT_MODE,
+                    new SecretKeySpec(key, "AES"),
+                    new GCMParameterSpec(
+                            128, ByteBuffer.allocate(12).putInt(8, number).array()));
             cipher.updateAAD(HexFormat.of().parseHex(id));
             byte[] forged = cipher.doFinal(new byte[number == 0 ? CHUNK : 8 * 32]);
             node.answer("GET .*/chunks/" + number, (request, truth) -> forged);
-            assertThatThrownBy(() -> bob.download(id, directory)).hasMessageContaining((number == 0 ? "chunk 0" : "index") + " has another hash");
+            assertThatThrownBy(() -> bob.download(id, directory))
+                    .hasMessageContaining((number == 0 ? "chunk 0" : "index") + " has another hash");
         }
     }
 
@@ -133,7 +138,9 @@ final class EvilFilesIT {
         String other = bob.put(FileUpload.of("report", new byte[1])).id();
         assertCode(() -> bob.find("report"), "file-ambiguous");
         AtomicReference<byte[]> first = new AtomicReference<>();
-        node.answer("GET .*/files/\\w+", (request, truth) -> Objects.requireNonNullElse(first.compareAndExchange(null, truth), truth));
+        node.answer(
+                "GET .*/files/\\w+",
+                (request, truth) -> Objects.requireNonNullElse(first.compareAndExchange(null, truth), truth));
         assertThat(bob.find(other).size()).isEqualTo(1);
         assertCode(() -> bob.find(id), "file-damaged");
     }
@@ -143,8 +150,11 @@ final class EvilFilesIT {
     void namesStayInTheDirectory() {
         Map.of("../x", "_._x", "-", "_", ".bashrc", "_bashrc", "a\nb", "a_b").forEach((name, safe) -> {
             var unused = alice.files().put(FileUpload.of(name, new byte[0]));
-            assertThat(bob.download(name, directory)).isEqualTo(directory.resolve(safe)).isEmptyFile();
-            assertThatThrownBy(() -> bob.download(name, directory)).hasCauseInstanceOf(FileAlreadyExistsException.class);
+            assertThat(bob.download(name, directory))
+                    .isEqualTo(directory.resolve(safe))
+                    .isEmptyFile();
+            assertThatThrownBy(() -> bob.download(name, directory))
+                    .hasCauseInstanceOf(FileAlreadyExistsException.class);
         });
     }
 
@@ -167,11 +177,15 @@ final class EvilFilesIT {
     void transfersResume() throws IOException {
         var unused = stopUpload();
         String id = alice.files().put(resumable()).id();
-        assertThatThrownBy(() -> bob.download(id, directory, EvilFilesIT::stopEarly)).isInstanceOf(CancellationException.class);
+        assertThatThrownBy(() -> bob.download(id, directory, EvilFilesIT::stopEarly))
+                .isInstanceOf(CancellationException.class);
         assertThat(directory.resolve("large")).doesNotExist();
         assertThat(bob.download(id, directory)).hasBinaryContent(content);
         assertThat(directory.toFile().list()).containsExactly("large");
-        assertThat(node.requests()).filteredOn(request -> request.endsWith("/chunks/0") && request.contains(alice.id().value())).hasSize(2);
+        assertThat(node.requests())
+                .filteredOn(request -> request.endsWith("/chunks/0")
+                        && request.contains(alice.id().value()))
+                .hasSize(2);
     }
 
     @Test
@@ -180,7 +194,8 @@ final class EvilFilesIT {
         content[6 * CHUNK]++;
         assertThat(stopUpload()).isNotEqualTo(key);
         assertThat(node.writes()).anyMatch(request -> request.startsWith("DELETE /rooms/" + alice.id()));
-        assertCode(() -> alice.files().put(resumable().progress((done, total) -> content[7 * CHUNK]++)), "file-changed");
+        assertCode(
+                () -> alice.files().put(resumable().progress((done, total) -> content[7 * CHUNK]++)), "file-changed");
         assertThat(bob.list()).isEmpty();
         assertThat(directory).isEmptyDirectory();
     }
@@ -191,7 +206,8 @@ final class EvilFilesIT {
 
     /** Stops an upload after its first chunk, and returns its key, which ends the journal. */
     private byte[] stopUpload() throws IOException {
-        assertThatThrownBy(() -> alice.files().put(resumable().progress(EvilFilesIT::stopEarly))).isInstanceOf(CancellationException.class);
+        assertThatThrownBy(() -> alice.files().put(resumable().progress(EvilFilesIT::stopEarly)))
+                .isInstanceOf(CancellationException.class);
         try (Stream<Path> files = Files.list(directory)) {
             byte[] journal = Files.readAllBytes(files.findFirst().orElseThrow());
             return Arrays.copyOfRange(journal, journal.length - 32, journal.length);
@@ -224,7 +240,10 @@ final class EvilFilesIT {
     }
 
     private static UnibusClient connect() {
-        UnibusClient client = UnibusClient.builder(node.http()).identity(Identity.generate(new SecureRandom())).stateless().connect();
+        UnibusClient client = UnibusClient.builder(node.http())
+                .identity(Identity.generate(new SecureRandom()))
+                .stateless()
+                .connect();
         OPENED.push(client);
         return client;
     }

@@ -28,7 +28,7 @@ final class ThreatTableTest {
         rows.addAll(rows(document, "| attack on calls |"));
         rows.addAll(rows(document, "| attack on invitations |"));
         rows.addAll(rows(document, "| attack on queues |"));
-rows.addAll(rows(document, "| attack on files |"));
+        rows.addAll(rows(document, "| attack on files |"));
 
         Set<String> tested = Stream.of(
                         EvilNodeIT.class,
@@ -37,7 +37,8 @@ rows.addAll(rows(document, "| attack on files |"));
                         EvilPeerIT.class,
                         EvilCallsIT.class,
                         EvilInvitationsIT.class,
-                        EvilFilesIT.class, EvilQueueTest.class)
+                        EvilFilesIT.class,
+                        EvilQueueTest.class)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
                 .map(test -> test.getAnnotation(Threat.class))
                 .filter(Objects::nonNull)

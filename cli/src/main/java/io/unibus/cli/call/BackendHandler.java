@@ -1,13 +1,13 @@
 package io.unibus.cli.call;
 
-import io.unibus.client.file.ContentSpool;
-import io.unibus.client.ClientException;
-import java.io.InputStream;
 import io.unibus.client.CallException;
+import io.unibus.client.ClientException;
 import io.unibus.client.call.IncomingCall;
+import io.unibus.client.file.ContentSpool;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -124,7 +124,8 @@ final class BackendHandler {
         long start = System.nanoTime();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
             ServiceTask task = ServiceTask.of(job, isInQueue);
-            try (InputStream body = job.stream(); ContentSpool spool = new ContentSpool()) {
+            try (InputStream body = job.stream();
+                    ContentSpool spool = new ContentSpool()) {
                 JobOutput result = new JobOutput(spool, isInQueue);
                 backend.run(task.withBody(body), result);
                 job.replyWith(result.content());

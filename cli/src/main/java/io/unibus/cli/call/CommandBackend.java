@@ -1,6 +1,5 @@
 package io.unibus.cli.call;
 
-import java.util.concurrent.CompletableFuture;
 import io.unibus.client.CallException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.thread.DaemonThreads;
@@ -14,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -73,7 +73,8 @@ final class CommandBackend implements ServiceBackend {
                 CompletableFuture<IOException> bodyFailure = new CompletableFuture<>();
                 // A call that loses its body is cancelled anyway. The command of a job would wait for ever.
                 var unusedToo = task.job().map(job -> bodyFailure.thenRun(tree::end));
-                DaemonThreads.start("serve-input", () -> feed(task.body(), tree.command().getOutputStream(), bodyFailure));
+                DaemonThreads.start(
+                        "serve-input", () -> feed(task.body(), tree.command().getOutputStream(), bodyFailure));
                 boolean isComplete = new CommandOutput(tree, pipe.source(), outputPatience).copyTo(reply);
                 int exitCode = tree.command().waitFor();
                 if (bodyFailure.isDone()) {

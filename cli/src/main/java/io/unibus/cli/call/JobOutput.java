@@ -1,10 +1,11 @@
 package io.unibus.cli.call;
 
-import io.unibus.client.file.ContentSpool;
-import io.unibus.client.job.JobRequest;
-import io.unibus.client.job.JobContent;
 import io.unibus.client.CallException;
+import io.unibus.client.file.ContentSpool;
+import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobRequest;
 import java.io.IOException;
+
 /** Collects the result of a job, and fails the job as soon as that is too large. */
 final class JobOutput extends ReplyOutput {
 

@@ -1,12 +1,11 @@
 package io.unibus.cli.call;
 
-import io.unibus.cli.program.FatalException;
-import io.unibus.client.job.JobContent;
-import java.io.IOException;
-import java.io.InputStream;
 import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.cli.terminal.TerminalProbe;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -46,7 +45,10 @@ public final class ReplyPrinter {
                 length = in.read(piece);
             }
         } catch (IOException e) {
-            throw new FatalException(ExitCode.UNEXPECTED, "the output is incomplete: " + PrintableText.of(String.valueOf(e.getMessage())), e);
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    "the output is incomplete: " + PrintableText.of(String.valueOf(e.getMessage())),
+                    e);
         } finally {
             printer.finish();
         }

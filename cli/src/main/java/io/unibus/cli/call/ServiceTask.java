@@ -6,7 +6,6 @@ import io.unibus.client.job.IncomingJob;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
-import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package io.unibus.cli.call;
 
-import io.unibus.client.file.FileProgress;
-import java.util.function.Function;
 import io.unibus.cli.terminal.ExitWaits;
+import io.unibus.client.file.FileProgress;
 import io.unibus.gateway.thread.DaemonThreads;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * Shows the bytes of a call or a file in one line of a terminal, once it has moved a megabyte. Only its own thread prints, so a stopped
@@ -30,7 +30,14 @@ public final class TransferProgress implements FileProgress, AutoCloseable {
     }
 
     public void showFileOn(PrintWriter terminal, long size) {
-        start(terminal, took -> String.format(Locale.ROOT, "%.1f of %.1f MB, %d %%", sent.get() / MEGABYTE, size / MEGABYTE, 100 * sent.get() / size));
+        start(
+                terminal,
+                took -> String.format(
+                        Locale.ROOT,
+                        "%.1f of %.1f MB, %d %%",
+                        sent.get() / MEGABYTE,
+                        size / MEGABYTE,
+                        100 * sent.get() / size));
     }
 
     @Override

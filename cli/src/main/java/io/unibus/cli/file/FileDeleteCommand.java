@@ -1,11 +1,15 @@
 package io.unibus.cli.file;
 
-import picocli.CommandLine.Command;
-import io.unibus.client.file.RoomFiles;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.client.file.RoomFiles;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+
 /** {@code unibus file delete}: deletes a file. */
-@Command(name = "delete", description = "Delete a file. Only its sender and the room's owners may.", footer = {"", "Examples:", "  unibus file delete team report.pdf"})
+@Command(
+        name = "delete",
+        description = "Delete a file. Only its sender and the room's owners may.",
+        footer = {"", "Examples:", "  unibus file delete team report.pdf"})
 final class FileDeleteCommand extends FileRoomCommand {
 
     @Parameters(index = "1", paramLabel = "NAME|ID", description = FILE_HELP)

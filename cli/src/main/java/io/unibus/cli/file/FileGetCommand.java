@@ -1,28 +1,44 @@
 package io.unibus.cli.file;
 
+import io.unibus.cli.call.ReplyPrinter;
+import io.unibus.cli.call.TransferProgress;
+import io.unibus.cli.terminal.PrintableText;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.client.file.StoredFile;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import io.unibus.cli.call.TransferProgress;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Command;
-import io.unibus.client.file.RoomFiles;
-import java.io.IOException;
-import io.unibus.cli.call.ReplyPrinter;
-import io.unibus.client.file.StoredFile;
 import java.nio.file.Path;
-import io.unibus.cli.terminal.PrintableText;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+
 /** {@code unibus file get}: downloads a file. */
-@Command(name = "get", description = {"Download a file, and print its path.", "", "It appears when it is complete and verified. If the command was stopped, run it again to resume."},
-        footer = {"", "Examples:", "  unibus file get team report.pdf", "  unibus file get team report.pdf -o latest.pdf"})
+@Command(
+        name = "get",
+        description = {
+            "Download a file, and print its path.",
+            "",
+            "It appears when it is complete and verified. If the command was stopped, run it again to resume."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus file get team report.pdf",
+            "  unibus file get team report.pdf -o latest.pdf"
+        })
 final class FileGetCommand extends FileRoomCommand {
 
     @Parameters(index = "1", paramLabel = "NAME|ID", description = FILE_HELP)
     @SuppressWarnings("NullAway.Init") // set by picocli
     private String nameOrId;
 
-    @Option(names = {"-o", "--output"}, paramLabel = "FILE", description = "A file to write or replace, a directory, or - for standard output. In a directory, nothing is replaced. Default: the current directory.")
+    @Option(
+            names = {"-o", "--output"},
+            paramLabel = "FILE",
+            description =
+                    "A file to write or replace, a directory, or - for standard output. In a directory, nothing is replaced. Default: the current directory.")
     private Path output = Path.of(".");
 
     @Override
@@ -33,7 +49,8 @@ final class FileGetCommand extends FileRoomCommand {
             return;
         }
         if (Files.exists(output) && !Files.isDirectory(output) && !Files.isRegularFile(output)) { // a pipe or a device
-            try (InputStream in = files.open(file.id()); OutputStream out = Files.newOutputStream(output)) {
+            try (InputStream in = files.open(file.id());
+                    OutputStream out = Files.newOutputStream(output)) {
                 in.transferTo(out);
             }
             return;

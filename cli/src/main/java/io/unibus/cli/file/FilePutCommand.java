@@ -1,42 +1,62 @@
 package io.unibus.cli.file;
 
-import io.unibus.cli.call.TransferProgress;
-import io.unibus.gateway.view.FileViews;
-import picocli.CommandLine.Option;
-import java.time.Duration;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Command;
-import java.io.InputStream;
 import io.unibus.cli.call.StandardInput;
-import io.unibus.protocol.frame.MessageType;
-import io.unibus.client.file.RoomFiles;
+import io.unibus.cli.call.TransferProgress;
 import io.unibus.cli.options.JsonOption;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
-import io.unibus.client.file.FileUpload;
-import java.nio.file.Files;
-import io.unibus.client.file.StoredFile;
-import java.nio.file.Path;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.terminal.PrintableText;
-import picocli.CommandLine.Parameters;
 import io.unibus.client.file.ContentSpool;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.client.file.StoredFile;
+import io.unibus.gateway.view.FileViews;
+import io.unibus.protocol.frame.MessageType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
 /** {@code unibus file put}: stores a file. */
-@Command(name = "put", description = {"Store a file, announce it in the room, and print its id.", "", "If the command was stopped, run it again within a day to resume."},
-        footer = {"", "Examples:", "  unibus file put team report.pdf --keep 720h", "  unibus file put team - --name logs.tar < logs.tar"})
+@Command(
+        name = "put",
+        description = {
+            "Store a file, announce it in the room, and print its id.",
+            "",
+            "If the command was stopped, run it again within a day to resume."
+        },
+        footer = {
+            "",
+            "Examples:",
+            "  unibus file put team report.pdf --keep 720h",
+            "  unibus file put team - --name logs.tar < logs.tar"
+        })
 final class FilePutCommand extends FileRoomCommand {
 
     @Parameters(index = "1", paramLabel = "FILE", description = "The file, or - for standard input.")
     @SuppressWarnings("NullAway.Init") // set by picocli
     private Path file;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "The name that members see. Default: the file's own, or stdin.")
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description = "The name that members see. Default: the file's own, or stdin.")
     private @Nullable String name;
 
     @Option(names = "--type", paramLabel = "TYPE", description = "Its media type. Default: guessed from the name.")
     private @Nullable String type;
 
-    @Option(names = "--keep", paramLabel = "TIME", converter = TimeConverters.ToDuration.class, description = "How long it stays, like 720h. Default: 168h, or the age of the room's history if that is longer.")
+    @Option(
+            names = "--keep",
+            paramLabel = "TIME",
+            converter = TimeConverters.ToDuration.class,
+            description =
+                    "How long it stays, like 720h. Default: 168h, or the age of the room's history if that is longer.")
     private @Nullable Duration keep;
 
     @Mixin
@@ -52,9 +72,12 @@ final class FilePutCommand extends FileRoomCommand {
             put(files, FileUpload.of(file));
             return;
         }
-        try (InputStream in = isInput ? StandardInput.open(err()) : Files.newInputStream(file); ContentSpool spool = new ContentSpool()) {
+        try (InputStream in = isInput ? StandardInput.open(err()) : Files.newInputStream(file);
+                ContentSpool spool = new ContentSpool()) {
             in.transferTo(spool);
-            put(files, FileUpload.of(isInput ? "stdin" : String.valueOf(file.getFileName()), spool.size(), spool::open));
+            put(
+                    files,
+                    FileUpload.of(isInput ? "stdin" : String.valueOf(file.getFileName()), spool.size(), spool::open));
         }
     }
 

@@ -1,24 +1,26 @@
 package io.unibus.cli.file;
 
-import io.unibus.cli.call.TransferProgress;
-import io.unibus.gateway.view.FileViews;
-import java.util.Objects;
 import io.unibus.cli.call.BusRoomCommand;
-import io.unibus.client.ClientException;
-import io.unibus.cli.terminal.TerminalProbe;
-import io.unibus.client.file.RoomFiles;
-import io.unibus.client.Identity;
-import java.io.IOException;
-import io.unibus.cli.program.FatalException;
+import io.unibus.cli.call.TransferProgress;
 import io.unibus.cli.program.ExitCode;
-import java.io.UncheckedIOException;
-import io.unibus.client.ControlPlaneClient;
-import java.nio.file.Path;
+import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
+import io.unibus.cli.terminal.TerminalProbe;
+import io.unibus.client.ClientException;
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.gateway.view.FileViews;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Objects;
+
 /** A command about the files of one room. */
 abstract class FileRoomCommand extends BusRoomCommand {
 
-    static final String FILE_HELP = "A file's id, or its name. Of one sender's files with that name, it means the newest.";
+    static final String FILE_HELP =
+            "A file's id, or its name. Of one sender's files with that name, it means the newest.";
     static final Path STANDARD_STREAM = Path.of("-");
 
     abstract void run(RoomFiles files) throws IOException;
@@ -37,7 +39,9 @@ abstract class FileRoomCommand extends BusRoomCommand {
     }
 
     private static RuntimeException failure(IOException cause) {
-        return cause.getCause() instanceof ClientException ofClient ? ofClient : new FatalException(ExitCode.UNEXPECTED, PrintableText.of(FileViews.explain(cause)), cause);
+        return cause.getCause() instanceof ClientException ofClient
+                ? ofClient
+                : new FatalException(ExitCode.UNEXPECTED, PrintableText.of(FileViews.explain(cause)), cause);
     }
 
     /** Returns a progress line, which only a terminal shows. The caller closes it. */

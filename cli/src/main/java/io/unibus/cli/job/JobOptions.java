@@ -1,14 +1,13 @@
 package io.unibus.cli.job;
 
-import io.unibus.client.job.JobContent;
-import io.unibus.client.file.ContentSpool;
-import java.util.function.Consumer;
 import io.unibus.cli.call.StandardInput;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.HeaderOption;
 import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.client.file.ContentSpool;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
@@ -16,14 +15,14 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that {@code job submit} and {@code job schedule} share. */
 final class JobOptions {
-    static final String TOO_LONG = "a line has at most " + JobRequest.MAX_BYTES
-            + " bytes: submit it without --lines";
+    static final String TOO_LONG = "a line has at most " + JobRequest.MAX_BYTES + " bytes: submit it without --lines";
 
     @Option(
             names = "--priority",

@@ -1,7 +1,5 @@
 package io.unibus.cli.job;
 
-import io.unibus.gateway.view.FileViews;
-import io.unibus.gateway.json.JsonMap;
 import io.unibus.cli.call.BusRoomCommand;
 import io.unibus.cli.call.ReplyPrinter;
 import io.unibus.cli.program.ExitCode;
@@ -12,7 +10,9 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobResult;
 import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.FileViews;
 import io.unibus.protocol.frame.MessageType;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -54,9 +54,9 @@ abstract class JobRoomCommand extends BusRoomCommand {
         JobResult result = await(job, timeout);
         if (asJson) {
             // The output of a command has no type, so any valid text is shown as text.
-            JsonMap content = FileViews.reference(result.content()).orElseGet(() -> new Content(MessageType.TEXT, result.bytes()).toJson());
-printJson(content
-                    .with("type", result.type().value())
+            JsonMap content = FileViews.reference(result.content())
+                    .orElseGet(() -> new Content(MessageType.TEXT, result.bytes()).toJson());
+            printJson(content.with("type", result.type().value())
                     .with("id", job.id())
                     .with("worker", result.worker().nkey())
                     .with("attempt", result.attempt()));

@@ -110,10 +110,10 @@ final class JobSubmitCommand extends JobRoomCommand {
             notices().tell("--at " + at + " has passed, so the job is due at once");
         }
         if (lines) {
-withJobs(identity, jobs -> submitLines(jobs, request));
-} else {
-JobOptions.withBody(request, words, err(), whole -> withJobs(identity, jobs -> submit(jobs, whole)));
-}
+            withJobs(identity, jobs -> submitLines(jobs, request));
+        } else {
+            JobOptions.withBody(request, words, err(), whole -> withJobs(identity, jobs -> submit(jobs, whole)));
+        }
     }
 
     private void refuseIf(boolean isWrong, String reason) {

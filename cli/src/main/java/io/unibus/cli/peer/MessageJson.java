@@ -33,7 +33,7 @@ final class MessageJson {
             message.position().ifPresent(position -> json.field("position", position));
             json.field("replay", message.isReplay());
             json.field("type", message.type().value());
-message.file().ifPresent(file -> json.object("file", file::writeFields));
+            message.file().ifPresent(file -> json.object("file", file::writeFields));
             byte[] bytes = message.bytes();
             if (isText(message)) {
                 String text = message.text();

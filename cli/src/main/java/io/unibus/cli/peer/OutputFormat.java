@@ -43,7 +43,10 @@ enum OutputFormat {
                 .orElse("(unsigned)");
         String content = MessageJson.isText(message)
                 ? PrintableText.of(message.bytes())
-                : message.file().map(file -> "(file " + PrintableText.of(file.name()) + ", " + file.size() + " bytes, id " + file.id() + ")").orElseGet(() -> "(" + message.bytes().length + " bytes of " + message.type() + ")");
+                : message.file()
+                        .map(file -> "(file " + PrintableText.of(file.name()) + ", " + file.size() + " bytes, id "
+                                + file.id() + ")")
+                        .orElseGet(() -> "(" + message.bytes().length + " bytes of " + message.type() + ")");
         return PrintableText.of(sender) + ": " + content;
     }
 

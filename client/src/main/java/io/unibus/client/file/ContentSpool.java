@@ -1,18 +1,19 @@
 package io.unibus.client.file;
 
-import org.jspecify.annotations.Nullable;
-import java.nio.channels.Channels;
-import java.io.FilterInputStream;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.Files;
 import java.io.ByteArrayInputStream;
-import java.nio.file.Path;
-import java.nio.channels.FileChannel;
-import java.io.UncheckedIOException;
-import java.io.IOException;
 import java.io.ByteArrayOutputStream;
-import java.io.OutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Collects a content of unknown size, since an upload must know its size and reads it twice. Beyond 1 MiB it uses a temporary file. That
  * file has no name, so a killed program leaves nothing behind. Used by one thread at a time; closed by whoever made it.
@@ -38,7 +39,8 @@ public final class ContentSpool extends OutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         size += length;
         if (size > mostBytes) {
-            throw new IOException("the content exceeds 64 GiB, or half of the free space in the temporary directory (java.io.tmpdir)");
+            throw new IOException(
+                    "the content exceeds 64 GiB, or half of the free space in the temporary directory (java.io.tmpdir)");
         }
         OutputStream target = size <= MEMORY_BYTES ? small : Channels.newOutputStream(file());
         target.write(bytes, offset, length);
@@ -48,7 +50,8 @@ public final class ContentSpool extends OutputStream {
         if (file == null) {
             Path path = Files.createTempFile("unibus-spool", "");
             mostBytes = Math.min(FileUpload.MAX_BYTES, path.toFile().getUsableSpace() / 2);
-            file = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+            file = FileChannel.open(
+                    path, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
             small.writeTo(Channels.newOutputStream(file));
         }
         return file;

@@ -1,12 +1,13 @@
 package io.unibus.client.file;
 
-import io.unibus.protocol.MalformedException;
-import java.util.Optional;
 import io.unibus.protocol.JsonObject;
-import io.unibus.protocol.frame.MessageType;
-import io.unibus.protocol.frame.FrameMessage;
-import io.unibus.protocol.internal.file.FileId;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.internal.file.FileId;
+import java.util.Optional;
+
 /** The message that announces a file. It is its sender's claim, and {@link RoomFiles#find} returns the file's own values. */
 public record FileNotice(String id, String name, MessageType type, long size) {
 

@@ -1,19 +1,20 @@
 package io.unibus.client.file;
 
 import io.unibus.client.internal.text.LocalFiles;
-import java.net.URLConnection;
-import java.util.Optional;
 import io.unibus.protocol.MalformedException;
-import java.time.Duration;
-import java.nio.charset.StandardCharsets;
-import io.unibus.protocol.internal.file.FileReservation;
-import java.util.function.Supplier;
-import java.util.function.Consumer;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.internal.file.FileReservation;
 import java.io.ByteArrayInputStream;
-import java.nio.file.Path;
-import java.io.UncheckedIOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
 /** The content and the options of a new file. Immutable: each option returns a new upload. */
 public final class FileUpload {
 
@@ -80,7 +81,9 @@ public final class FileUpload {
     }
 
     static String requireName(String name) {
-        if (name.isEmpty() || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
+        if (name.isEmpty()
+                || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES
+                || !StandardCharsets.UTF_8.newEncoder().canEncode(name)) {
             throw new MalformedException("name", "the name of a file has 1 to 255 bytes in UTF-8");
         }
         return name;
@@ -101,7 +104,8 @@ public final class FileUpload {
     }
 
     public MessageType type() {
-        return options.type.orElseGet(() -> Optional.ofNullable(URLConnection.guessContentTypeFromName(name().substring(Math.max(0, name().lastIndexOf('.'))).replace('#', '_')))
+        return options.type.orElseGet(() -> Optional.ofNullable(URLConnection.guessContentTypeFromName(
+                        name().substring(Math.max(0, name().lastIndexOf('.'))).replace('#', '_')))
                 .filter(guess -> guess.length() <= MessageType.MAX_LENGTH)
                 .map(MessageType::new)
                 .orElse(MessageType.BYTES));

@@ -1,10 +1,11 @@
 package io.unibus.client.file;
 
-import java.nio.file.Path;
-import java.io.UncheckedIOException;
 import java.io.IOException;
-import java.util.List;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+
 /**
  * The files of an encrypted room. Each method blocks, and can be interrupted. A transfer goes on at another node when one fails, and
  * gives up after a minute without an answer. Refusals are a {@code ProblemException}. Thread-safe.

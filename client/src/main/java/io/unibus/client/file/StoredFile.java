@@ -1,10 +1,11 @@
 package io.unibus.client.file;
 
-import java.util.Optional;
 import io.unibus.protocol.Endpoint;
-import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.chain.MemberName;
+import io.unibus.protocol.frame.MessageType;
 import java.time.Instant;
+import java.util.Optional;
+
 /**
  * A complete file. Its sender has signed all values but the expiry, which the node states.
  *
@@ -12,7 +13,15 @@ import java.time.Instant;
  * @param senderName the name that the sender's inviter chose and signed
  * @param expiresAt empty for the file of a job
  */
-public record StoredFile(String id, String name, MessageType type, long size, Endpoint sender, Optional<MemberName> senderName, Instant sentAt, Optional<Instant> expiresAt) {
+public record StoredFile(
+        String id,
+        String name,
+        MessageType type,
+        long size,
+        Endpoint sender,
+        Optional<MemberName> senderName,
+        Instant sentAt,
+        Optional<Instant> expiresAt) {
 
     /** Returns the name with an underscore for each character that could choose a directory, hide the file, or begin an option. */
     public String safeName() {

@@ -1,14 +1,14 @@
 package io.unibus.client.job;
 
-import java.io.InputStream;
-import java.nio.file.Path;
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,18 +1,17 @@
 package io.unibus.client.job;
 
+import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.text.LocalFiles;
 import io.unibus.protocol.frame.MessageType;
-import java.io.UncheckedIOException;
-import java.io.IOException;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
-import io.unibus.client.CallException;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.nio.file.Files;
 import java.util.function.Supplier;
+
 /** The content of a job or of a result. In a queue, one of more than {@link JobRequest#MAX_BYTES} is stored as a file. Immutable. */
 public final class JobContent {
 
@@ -78,7 +77,9 @@ public final class JobContent {
      */
     public byte[] bytes() {
         if (size > Math.min(Runtime.getRuntime().maxMemory() / 4, 1 << 30)) {
-            throw new CallException(CallException.TOO_LARGE, "the content has " + size + " bytes, too many for this program's memory: read it as a stream");
+            throw new CallException(
+                    CallException.TOO_LARGE,
+                    "the content has " + size + " bytes, too many for this program's memory: read it as a stream");
         }
         byte[] bytes = new byte[(int) size];
         try (InputStream in = stream()) {

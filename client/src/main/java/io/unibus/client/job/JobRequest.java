@@ -1,6 +1,5 @@
 package io.unibus.client.job;
 
-import java.nio.file.Path;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.internal.queue.record.QueueLimits;
@@ -9,6 +8,7 @@ import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.MessageLimits;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

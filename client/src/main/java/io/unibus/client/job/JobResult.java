@@ -1,10 +1,10 @@
 package io.unibus.client.job;
 
-import java.nio.charset.StandardCharsets;
-import java.io.InputStream;
 import io.unibus.client.call.CallPart;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 
 /** The result of a job. Immutable. */
 public final class JobResult {

@@ -1,12 +1,12 @@
 package io.unibus.gateway.http;
 
-import java.nio.file.Path;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.GatewaySession;
 import io.unibus.gateway.session.QueuedOutlet;
 import io.unibus.gateway.view.GatewayException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -46,7 +46,7 @@ final class Conversation implements AutoCloseable {
     private final AtomicLong lastId = new AtomicLong();
     private final Inbox inbox = new Inbox();
     private final GatewaySession session;
-private volatile boolean hasOwnPath;
+    private volatile boolean hasOwnPath;
     private volatile boolean hasSucceeded;
 
     Conversation(Gateway gateway) {
@@ -123,11 +123,11 @@ private volatile boolean hasOwnPath;
 
         @Override
         public boolean mayNamePaths() {
-return hasOwnPath;
-}
+            return hasOwnPath;
+        }
 
-@Override
-public void beginsAfter(Supplier<String> cursor) {
+        @Override
+        public void beginsAfter(Supplier<String> cursor) {
             start = Optional.of(cursor.get());
         }
 

@@ -1,9 +1,6 @@
 package io.unibus.gateway.http;
 
-import java.nio.file.Path;
 import io.unibus.client.file.FileUpload;
-import java.nio.file.Files;
-import java.io.OutputStream;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.loopback.Exchange;
@@ -13,6 +10,9 @@ import io.unibus.gateway.operation.Operations;
 import io.unibus.gateway.view.GatewayException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -56,10 +56,14 @@ public final class HttpGateway implements LoopbackServer.Handler {
         try {
             List<String> segments = RequestParams.segments(exchange.path());
             Route route = find(exchange, segments);
-if (route.operation().equals("files.put")) {
-upload(exchange, route.operation(), RequestParams.readUpload(route, exchange).withAll(route.match(segments).orElseThrow()));
-return;
-}
+            if (route.operation().equals("files.put")) {
+                upload(
+                        exchange,
+                        route.operation(),
+                        RequestParams.readUpload(route, exchange)
+                                .withAll(route.match(segments).orElseThrow()));
+                return;
+            }
             byte[] body = readBody(exchange);
             JsonMap params = RequestParams.read(route, exchange, body)
                     .withAll(route.match(segments).orElseThrow());
@@ -94,7 +98,8 @@ return;
 
     private void upload(Exchange exchange, String operation, JsonMap params) throws IOException, InterruptedException {
         Path body = Files.createTempFile("unibus-upload", "");
-        try (OutputStream out = Files.newOutputStream(body); Conversation conversation = new Conversation(gateway)) {
+        try (OutputStream out = Files.newOutputStream(body);
+                Conversation conversation = new Conversation(gateway)) {
             exchange.limitBody(body.toFile().getUsableSpace() / 2);
             exchange.body().transferTo(out);
             exchange.onGone(conversation::giveUp);

@@ -55,7 +55,10 @@ final class RequestParams {
     /** Returns the params of an upload without its body. It has a type only if the client has chosen one. */
     static JsonMap readUpload(Route route, Exchange exchange) {
         Optional<String> chosen = exchange.header("Content-Type").filter(type -> !type.equals(CURL_DEFAULT));
-        return query(route, exchange.query()).withOptional("type", chosen.flatMap(type -> content(chosen, new byte[0]).text("type")));
+        return query(route, exchange.query())
+                .withOptional(
+                        "type",
+                        chosen.flatMap(type -> content(chosen, new byte[0]).text("type")));
     }
 
     /** Refuses unknown names, since a misspelt {@code allow} would open a service to everybody. */
@@ -106,7 +109,8 @@ final class RequestParams {
         if (name.matches(".*_ms|limit|concurrency|attempts|seq|priority|rate_starts") && value.matches("-?\\d{1,18}")) {
             return Json.of(Long.parseLong(value));
         }
-        if (name.matches("two_way|half_close|idempotent|wait|permanent|takes_files|confirms_end") && value.matches("true|false|")) {
+        if (name.matches("two_way|half_close|idempotent|wait|permanent|takes_files|confirms_end")
+                && value.matches("true|false|")) {
             return Json.of(!value.equals("false"));
         }
         return Json.of(value);

@@ -43,7 +43,7 @@ public final class Exchange {
     Exchange(HttpServerExchange request, LoopbackServer.Limits limits) {
         this.request = request;
         this.limits = limits;
-this.mostBytes = limits.bodyBytes();
+        this.mostBytes = limits.bodyBytes();
         this.watch = new ClientWatch(request);
     }
 

@@ -1,24 +1,25 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.gateway.session.OpenRequest;
-import io.unibus.gateway.view.Content;
-import io.unibus.client.file.FileUpload;
-import java.util.Optional;
-import io.unibus.gateway.view.JsonViews;
-import io.unibus.gateway.view.FileViews;
-import io.unibus.gateway.json.Json;
-import java.io.InputStream;
-import java.util.concurrent.Semaphore;
-import java.io.IOException;
-import io.unibus.gateway.json.JsonMap;
-import java.util.concurrent.FutureTask;
 import io.unibus.client.call.CallPart;
-import io.unibus.gateway.view.GatewayException;
-import io.unibus.protocol.frame.MessageType;
-import java.nio.file.Path;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
 import io.unibus.client.job.JobContent;
-import io.unibus.client.file.RoomFiles;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.session.OpenRequest;
+import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.FileViews;
+import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.JsonViews;
+import io.unibus.protocol.frame.MessageType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+
 /** The methods for stored files, and for the contents of jobs that are files. */
 final class FileOperations {
 
@@ -81,11 +82,13 @@ final class FileOperations {
             throw GatewayException.invalidParams("give a body or a path, not both");
         }
         return body.map(given -> JobContent.of(given.type(), given.bytes()))
-                .or(() -> path.map(file -> JobContent.of(params.text("type").map(MessageType::new).orElse(MessageType.BYTES), file)));
+                .or(() -> path.map(file ->
+                        JobContent.of(params.text("type").map(MessageType::new).orElse(MessageType.BYTES), file)));
     }
 
     static JobContent requiredContent(OpenRequest request, JsonMap params) {
-        return contentOf(request, params).orElseThrow(() -> GatewayException.invalidParams("give text, data or a path"));
+        return contentOf(request, params)
+                .orElseThrow(() -> GatewayException.invalidParams("give text, data or a path"));
     }
 
     static void put(OpenRequest request, JsonMap params) {
@@ -103,13 +106,19 @@ final class FileOperations {
         if (target.isEmpty()) {
             request.succeed(FileViews.file(file));
         } else {
-            transfer(request, () -> FileViews.file(file).with("path", files.download(file.id(), target.get()).toString()));
+            transfer(
+                    request,
+                    () -> FileViews.file(file)
+                            .with(
+                                    "path",
+                                    files.download(file.id(), target.get()).toString()));
         }
     }
 
     static void read(OpenRequest request, JsonMap params) {
         if (!READS.tryAcquire()) {
-            throw new GatewayException("overloaded", MOST_READS + " files are being read as streams: close some, or save them to paths");
+            throw new GatewayException(
+                    "overloaded", MOST_READS + " files are being read as streams: close some, or save them to paths");
         }
         try {
             answer(request, () -> passParts(request, request.room(params).files(), params.requiredText("name")));
@@ -118,7 +127,8 @@ final class FileOperations {
         }
     }
 
-    private static JsonMap passParts(OpenRequest request, RoomFiles files, String name) throws IOException, InterruptedException {
+    private static JsonMap passParts(OpenRequest request, RoomFiles files, String name)
+            throws IOException, InterruptedException {
         try (InputStream in = files.open(name)) {
             request.items().open();
             byte[] part = in.readNBytes(PART_BYTES);
@@ -130,7 +140,8 @@ final class FileOperations {
     }
 
     static JsonMap list(OpenRequest request, JsonMap params) {
-        return Json.object().with("files", JsonViews.list(request.room(params).files().list(), FileViews::file));
+        return Json.object()
+                .with("files", JsonViews.list(request.room(params).files().list(), FileViews::file));
     }
 
     static JsonMap delete(OpenRequest request, JsonMap params) {

@@ -1,7 +1,5 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.gateway.view.FileViews;
-import java.io.UncheckedIOException;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.job.BulkSubmitException;
@@ -16,9 +14,11 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.Content;
+import io.unibus.gateway.view.FileViews;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +45,12 @@ final class JobOperations {
         JobRequest job = JobParams.request(request, params);
         JobQueue jobs = request.room(params).jobs();
         if (job.content().size() > JobRequest.MAX_BYTES) {
-request.gateway().threads().execute(() -> FileOperations.transfer(request, () -> view(jobs, jobs.submit(job))));
-} else {
-request.succeed(view(jobs, jobs.submit(job)));
-}
+            request.gateway()
+                    .threads()
+                    .execute(() -> FileOperations.transfer(request, () -> view(jobs, jobs.submit(job))));
+        } else {
+            request.succeed(view(jobs, jobs.submit(job)));
+        }
     }
 
     /** Stores the jobs before the first that is malformed or refused, so that the length of {@code accepted} names that one. */
@@ -94,10 +96,12 @@ request.succeed(view(jobs, jobs.submit(job)));
     }
 
     static JsonMap content(OpenRequest request, JsonMap params) {
-        return JobViews.content(find(request, params)
-                .request()
-                .orElseThrow(() -> new CallException(
-                        CallException.EXPIRED, "the job has ended, and the queue no longer has its content")), JobParams.takesFiles(params));
+        return JobViews.content(
+                find(request, params)
+                        .request()
+                        .orElseThrow(() -> new CallException(
+                                CallException.EXPIRED, "the job has ended, and the queue no longer has its content")),
+                JobParams.takesFiles(params));
     }
 
     /** Returns the code of a method that changes one job. */
@@ -167,7 +171,7 @@ request.succeed(view(jobs, jobs.submit(job)));
 
     static void await(OpenRequest request, JsonMap params) {
         Optional<Duration> timeout = Params.duration(params, "timeout_ms").filter(limit -> !limit.isZero());
-boolean takesFiles = JobParams.takesFiles(params);
+        boolean takesFiles = JobParams.takesFiles(params);
         CompletableFuture<JobResult> result = find(request, params).result().copy();
         request.onCutShort(
                 () -> result.completeExceptionally(new GatewayException("cancelled", "the request has ended")));

@@ -1,12 +1,11 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.gateway.session.OpenRequest;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
-import io.unibus.gateway.view.Content;
+import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
 import java.time.DateTimeException;
@@ -27,7 +26,7 @@ final class JobParams {
 
     static JobRequest request(OpenRequest request, JsonMap params) {
         JobRequest job = JobRequest.to(params.requiredText("service"));
-job = FileOperations.contentOf(request, params).map(job::content).orElse(job);
+        job = FileOperations.contentOf(request, params).map(job::content).orElse(job);
         job = params.text("key").map(job::key).orElse(job);
         job = Params.duration(params, "lease_ms").map(job::lease).orElse(job);
         job = Params.count(params, "attempts", Integer.MAX_VALUE)
@@ -48,8 +47,8 @@ job = FileOperations.contentOf(request, params).map(job::content).orElse(job);
     }
 
     static boolean takesFiles(JsonMap params) {
-return params.bool("takes_files").orElse(false);
-}
+        return params.bool("takes_files").orElse(false);
+    }
 
     private static JobRequest delayed(JobRequest job, JsonMap params) {
         Optional<Duration> delay = Params.duration(params, "delay_ms");

@@ -11,7 +11,6 @@ import io.unibus.gateway.session.PartSink;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.Item;
-import io.unibus.gateway.view.JobViews;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

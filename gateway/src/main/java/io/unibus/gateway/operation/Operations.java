@@ -69,12 +69,12 @@ public final class Operations {
             step("steps.find", WorkOperations::findStep),
             step("steps.store", WorkOperations::storeStep),
             step("sleep", WorkOperations::sleep),
-entry("reply", Kind.WAITING, Place.OWN_THREAD, WorkOperations::reply),
-entry("files.put", Kind.WAITING, Place.OWN_THREAD, FileOperations::put),
-entry("files.get", Kind.WAITING, Place.OWN_THREAD, FileOperations::get),
-entry("files.read", Kind.STREAM, Place.OWN_THREAD, FileOperations::read),
-plain("files.list", FileOperations::list),
-plain("files.delete", FileOperations::delete),
+            entry("reply", Kind.WAITING, Place.OWN_THREAD, WorkOperations::reply),
+            entry("files.put", Kind.WAITING, Place.OWN_THREAD, FileOperations::put),
+            entry("files.get", Kind.WAITING, Place.OWN_THREAD, FileOperations::get),
+            entry("files.read", Kind.STREAM, Place.OWN_THREAD, FileOperations::read),
+            plain("files.list", FileOperations::list),
+            plain("files.delete", FileOperations::delete),
             entry("events", Kind.STREAM, Place.WORKER, Operations::events));
 
     private Operations() {}
@@ -120,7 +120,8 @@ plain("files.delete", FileOperations::delete),
                 .with("endpoint", request.client().endpoint().nkey())
                 .with("queues", true)
                 .with("waits", true)
-                .with("ports", true).with("files", true)
+                .with("ports", true)
+                .with("files", true)
                 .with("limits", GatewayLimits.toJson());
     }
 

@@ -1,11 +1,9 @@
 package io.unibus.gateway.operation;
 
-import io.unibus.gateway.view.Item;
-import io.unibus.client.job.JobContent;
-import io.unibus.gateway.view.JobViews;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobSleepException;
 import io.unibus.gateway.json.Json;
@@ -14,6 +12,8 @@ import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.RunningJobs;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.Item;
+import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +30,7 @@ final class WorkOperations {
     static void work(OpenRequest request, JsonMap params) {
         ServiceOffer offer = JobParams.offer(params);
         boolean confirmsEnd = params.bool("confirms_end").orElse(false);
-boolean takesFiles = JobParams.takesFiles(params);
+        boolean takesFiles = JobParams.takesFiles(params);
         JobQueue jobs = request.roomUntilItEnds(params).jobs();
         Duration unconfirmed = jobs.isQueue() ? UNCONFIRMED_STOP : Duration.ZERO;
         Duration patience = confirmsEnd ? Params.LONGEST : unconfirmed;
@@ -38,11 +38,12 @@ boolean takesFiles = JobParams.takesFiles(params);
         CompletableFuture<ServiceHandle> offered = new CompletableFuture<>(); // a handler may begin before work returns
         Runnable withdraw = () -> offered.join().close();
         IncomingStream.offer(request, () -> {
-            ServiceHandle service =
-                    jobs.work(offer, job -> running.run(() -> {
-Item item = JobViews.incoming(job, takesFiles);
-new JobStream(request, job).run(item, withdraw, patience);
-}));
+            ServiceHandle service = jobs.work(
+                    offer,
+                    job -> running.run(() -> {
+                        Item item = JobViews.incoming(job, takesFiles);
+                        new JobStream(request, job).run(item, withdraw, patience);
+                    }));
             offered.complete(service);
             running.add(service);
             request.onEnd(() -> running.remove(service));
@@ -65,10 +66,12 @@ new JobStream(request, job).run(item, withdraw, patience);
     /** Sets the result before the stream finishes, so that the program learns when its file may go. */
     static void reply(OpenRequest request, JsonMap params) {
         JobContent content = FileOperations.requiredContent(request, params);
-        FileOperations.transfer(request, () -> streamOf(request, params).use(job -> {
-            job.replyWith(content);
-            return Json.object();
-        }));
+        FileOperations.transfer(
+                request,
+                () -> streamOf(request, params).use(job -> {
+                    job.replyWith(content);
+                    return Json.object();
+                }));
     }
 
     static JsonMap progress(IncomingJob job, JsonMap params) {

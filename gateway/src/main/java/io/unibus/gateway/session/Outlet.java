@@ -43,10 +43,10 @@ public interface Outlet {
     /** Returns whether so much waits to be written that items and new work must wait for {@link GatewaySession#resume}. */
     default boolean isCongested() {
         return false;
-}
+    }
 
     /** Returns whether requests may name local files. Only a program that runs as the gateway's user may. */
-default boolean mayNamePaths() {
-return false;
+    default boolean mayNamePaths() {
+        return false;
     }
 }

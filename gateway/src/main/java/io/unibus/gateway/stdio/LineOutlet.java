@@ -32,11 +32,11 @@ final class LineOutlet extends QueuedOutlet<byte[]> {
     }
 
     @Override
-public boolean mayNamePaths() {
-return true;
-}
+    public boolean mayNamePaths() {
+        return true;
+    }
 
-@Override
+    @Override
     public void open(Json stream) {
         tell("open", Json.object().with("stream", stream));
     }

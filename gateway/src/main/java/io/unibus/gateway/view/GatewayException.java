@@ -1,7 +1,5 @@
 package io.unibus.gateway.view;
 
-import java.io.UncheckedIOException;
-import java.io.IOException;
 import io.unibus.client.AmbiguousRoomException;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
@@ -24,6 +22,8 @@ import io.unibus.client.UntrustedNodeException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.json.JsonRpc;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -101,7 +101,9 @@ public final class GatewayException extends RuntimeException {
             return of(failure.getCause());
         }
         if (failure instanceof IOException local) {
-            return local.getCause() instanceof ClientException client ? of(client) : invalidParams(FileViews.explain(local));
+            return local.getCause() instanceof ClientException client
+                    ? of(client)
+                    : invalidParams(FileViews.explain(local));
         }
         if (failure instanceof IllegalArgumentException) {
             return invalidParams(String.valueOf(failure.getMessage()));

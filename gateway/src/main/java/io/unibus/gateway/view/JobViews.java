@@ -1,7 +1,7 @@
 package io.unibus.gateway.view;
 
-import io.unibus.client.job.JobContent;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSchedule;
@@ -60,7 +60,9 @@ public final class JobViews {
                 .with("submitter", job.submitter().nkey())
                 .withOptional("submitter_name", job.submitterName().map(MemberName::value))
                 .with("headers", JsonViews.headers(job.headers()));
-        return new Item(fields.withAll(FileViews.content(content, takesFiles)), content.fileId().isPresent() ? 0 : (int) content.size());
+        return new Item(
+                fields.withAll(FileViews.content(content, takesFiles)),
+                content.fileId().isPresent() ? 0 : (int) content.size());
     }
 
     public static JsonMap schedule(JobSchedule schedule) {

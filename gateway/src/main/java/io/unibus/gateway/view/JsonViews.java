@@ -116,7 +116,7 @@ public final class JsonViews {
             fields.put("index", Json.of(message.index()));
             fields.put("cursor", Json.of(HistoryPlace.of(message).toString()));
         });
-message.file().ifPresent(file -> fields.put("file", FileViews.notice(file)));
+        message.file().ifPresent(file -> fields.put("file", FileViews.notice(file)));
         Content content = new Content(message.type(), message.bytes());
         fields.putAll(content.toJson(message.sender().isEmpty()).fields());
         return new Item(JsonMap.of(fields), content.bytes().length);

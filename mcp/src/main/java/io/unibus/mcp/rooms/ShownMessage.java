@@ -1,9 +1,9 @@
 package io.unibus.mcp.rooms;
 
-import io.unibus.gateway.view.FileViews;
 import io.unibus.client.RoomMessage;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.FileViews;
 import io.unibus.protocol.frame.MessageType;
 import java.time.temporal.ChronoUnit;
 
@@ -15,7 +15,9 @@ import java.time.temporal.ChronoUnit;
 record ShownMessage(JsonMap json, boolean isMine, int size) {
     static ShownMessage of(RoomMessage message) {
         byte[] bytes = message.bytes();
-        JsonMap content = message.file().map(file -> Json.object().with("file", FileViews.notice(file))).orElseGet(() -> UntrustedText.of(bytes, bytes.length));
+        JsonMap content = message.file()
+                .map(file -> Json.object().with("file", FileViews.notice(file)))
+                .orElseGet(() -> UntrustedText.of(bytes, bytes.length));
         JsonMap json = message.sender()
                 .map(sender -> Json.object().with("sender", MemberJson.of(sender, message.senderName())))
                 .orElse(Json.object())

@@ -27,7 +27,7 @@ final class CommandOverview {
                             new Entry("send", "Send a text, a file or lines to a room."),
                             new Entry("listen", "Print the messages of rooms."),
                             new Entry("file", "Send and fetch files, also for members who are away."),
-new Entry("who", "List who is present in a room, and their services."))),
+                            new Entry("who", "List who is present in a room, and their services."))),
             new Group(
                     "Connect programs",
                     List.of(

@@ -1,9 +1,9 @@
 package io.unibus.node.cli;
 
-import io.unibus.cli.file.FileCommand;
 import io.unibus.cli.call.CallCommand;
 import io.unibus.cli.call.ServeCommand;
 import io.unibus.cli.call.WhoCommand;
+import io.unibus.cli.file.FileCommand;
 import io.unibus.cli.gateway.ChatCommand;
 import io.unibus.cli.gateway.GatewayCommand;
 import io.unibus.cli.invite.InviteCommand;
@@ -97,7 +97,7 @@ final class RootCommand extends BaseCommand implements LocalNode.Provider, Local
             RoomCommand.class,
             SendCommand.class,
             ListenCommand.class,
-FileCommand.class,
+            FileCommand.class,
             ChatCommand.class,
             ServeCommand.class,
             CallCommand.class,

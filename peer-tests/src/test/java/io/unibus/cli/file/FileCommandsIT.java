@@ -1,22 +1,24 @@
 package io.unibus.cli.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.AfterEach;
-import io.unibus.client.job.JobHandle;
-import java.nio.file.Files;
-import io.unibus.protocol.frame.MessageType;
-import java.util.Arrays;
-import org.junit.jupiter.api.Timeout;
-import io.unibus.client.BusRoom;
-import java.util.Random;
-import io.unibus.cli.call.ServiceScene;
-import java.nio.file.Path;
-import io.unibus.client.job.JobRequest;
-import java.io.OutputStream;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import org.junit.jupiter.api.io.TempDir;
+
+import io.unibus.cli.call.ServiceScene;
+import io.unibus.client.BusRoom;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.frame.MessageType;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Tests the commands for files, and those for jobs with contents that become files. */
 @Tag("long")
 @Timeout(120)
@@ -34,9 +36,14 @@ final class FileCommandsIT {
         String source = Files.writeString(directory.resolve("a.txt"), "text").toString();
         String id = scene.run("bob", "file put team --keep 2h", source).out().strip();
         assertThat(scene.run("alice", "file list team").out()).contains(id, "Bob", "a.txt");
-        assertThat(scene.run("alice", "file get team a.txt -o", directory.toString()).err()).contains("is not replaced");
-        assertThat(scene.start("alice", "file get team a.txt -o -").getInputStream()).hasContent("text");
-        assertThat(scene.start("alice", "listen team --from beginning --count 1").getInputStream()).hasContent("Bob: (file a.txt, 4 bytes, id " + id + ")\n");
+        assertThat(scene.run("alice", "file get team a.txt -o", directory.toString())
+                        .err())
+                .contains("is not replaced");
+        assertThat(scene.start("alice", "file get team a.txt -o -").getInputStream())
+                .hasContent("text");
+        assertThat(scene.start("alice", "listen team --from beginning --count 1")
+                        .getInputStream())
+                .hasContent("Bob: (file a.txt, 4 bytes, id " + id + ")\n");
         assertThat(scene.run("alice", "file delete team a.txt").exitCode()).isZero();
         assertThat(scene.run("bob", "file get team " + id).err()).contains("file-not-found");
         assertThat(scene.run("bob", "file put team", source + "x").err()).contains("there is no file");
@@ -47,7 +54,8 @@ final class FileCommandsIT {
         BusRoom queue = scene.queue("large", 2 << 20);
         byte[] content = new byte[3 << 20];
         new Random(1).nextBytes(content);
-        JobRequest request = JobRequest.to("copy").bytes(MessageType.BYTES, content).key("k").attempts(1);
+        JobRequest request =
+                JobRequest.to("copy").bytes(MessageType.BYTES, content).key("k").attempts(1);
         assertThatThrownBy(() -> scene.alice.jobs().submit(request)).hasMessageContaining("use a queue");
         JobHandle first = queue.jobs().submit(request);
         assertThat(queue.jobs().submit(request).isDuplicate()).isTrue();
@@ -60,8 +68,10 @@ final class FileCommandsIT {
             input.write(content);
         }
 
-        assertThat(Arrays.mismatch(submit.getInputStream().readAllBytes(), content)).isEqualTo(-1);
-        assertThat(Arrays.mismatch(first.await(ServiceScene.SOON).bytes(), content)).isEqualTo(-1);
+        assertThat(Arrays.mismatch(submit.getInputStream().readAllBytes(), content))
+                .isEqualTo(-1);
+        assertThat(Arrays.mismatch(first.await(ServiceScene.SOON).bytes(), content))
+                .isEqualTo(-1);
         assertThatThrownBy(() -> broken.await(ServiceScene.SOON)).hasFieldOrPropertyWithValue("code", "failed");
         assertThat(queue.files().list()).isEmpty();
     }

@@ -1,6 +1,5 @@
 package io.unibus.cli.gateway;
 
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.api.GatewayDescription;
@@ -28,6 +27,7 @@ import io.unibus.protocol.frame.FrameRefusal;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -92,8 +92,8 @@ final class GatewayApiIT {
         serveCalls(alice, team);
         useJobs(alice);
         useQueue(alice);
-useSchedules(alice);
-useFiles(alice, data.resolveSibling("large"));
+        useSchedules(alice);
+        useFiles(alice, data.resolveSibling("large"));
         useInvitationStrings(alice);
         manageRooms(alice, bob.endpoint());
         Json events = alice.open("events", "");
@@ -211,7 +211,10 @@ useFiles(alice, data.resolveSibling("large"));
         String service = QUEUE + ",'service':'large'";
         String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + path));
         alice.ask("jobs.content", job + ",'takes_files':true");
-        String stream = "'stream':" + alice.item(alice.open("work", service + ",'takes_files':true")).get("stream").orElseThrow();
+        String stream = "'stream':"
+                + alice.item(alice.open("work", service + ",'takes_files':true"))
+                        .get("stream")
+                        .orElseThrow();
         alice.ask("reply", stream + ",'text':'replaced'");
         alice.ask("reply", stream + path);
         alice.ask("finish", stream);

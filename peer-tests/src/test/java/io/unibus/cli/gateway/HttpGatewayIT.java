@@ -1,6 +1,5 @@
 package io.unibus.cli.gateway;
 
-import io.unibus.cli.gateway.TokenFile;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -89,7 +88,8 @@ class HttpGatewayIT {
     @Test
     void filesPassAsBodiesAndNeverAsPaths() throws IOException {
         String large = "x".repeat(17 << 20);
-        assertThat(bob.ok("POST /rooms/team/files/large.txt", large).requiredInteger("size")).isEqualTo(large.length());
+        assertThat(bob.ok("POST /rooms/team/files/large.txt", large).requiredInteger("size"))
+                .isEqualTo(large.length());
         bob.ok("POST /rooms/team/files/a.json?keep_ms=600000", "{}");
         assertThat(bob.ok("GET /rooms/team/files/a.json").text("sender_name")).contains("Bob");
         bob.ok("DELETE /rooms/team/files/large.txt");

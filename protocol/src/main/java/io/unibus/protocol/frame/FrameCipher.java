@@ -3,11 +3,9 @@ package io.unibus.protocol.frame;
 import io.unibus.protocol.internal.file.GcmWarmUp;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.util.concurrent.atomic.AtomicBoolean;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encrypts and decrypts frames with AES-256-GCM, and computes the digests that their senders sign. Reuses the JCA
@@ -42,7 +40,7 @@ final class FrameCipher {
     }
 
     private void init(int mode, FrameKey key, byte[] nonce, byte[] room, byte[] frame) throws GeneralSecurityException {
-GcmWarmUp.before(frame.length);
+        GcmWarmUp.before(frame.length);
         cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
         cipher.updateAAD(room);
         cipher.updateAAD(frame, 0, headerBytes);

@@ -1,15 +1,16 @@
 package io.unibus.client.internal.file;
 
-import io.unibus.protocol.internal.file.GcmWarmUp;
-import javax.crypto.Cipher;
-import io.unibus.protocol.internal.file.FileId;
-import javax.crypto.spec.SecretKeySpec;
-import java.security.GeneralSecurityException;
 import io.unibus.client.ProblemException;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.AEADBadTagException;
-import java.util.HexFormat;
+import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.internal.file.GcmWarmUp;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.util.HexFormat;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
 /** Encrypts the chunks of one file with AES-256-GCM. The nonce is a chunk's number, so a key may serve only one content. Thread-safe. */
 final class ChunkCipher {
 
@@ -38,9 +39,10 @@ final class ChunkCipher {
 
     private byte[] run(int mode, int number, byte[] input) {
         try {
-GcmWarmUp.before(input.length);
+            GcmWarmUp.before(input.length);
             Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-            byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putLong(0).putInt(number).array();
+            byte[] nonce =
+                    ByteBuffer.allocate(NONCE_BYTES).putLong(0).putInt(number).array();
             cipher.init(mode, key, new GCMParameterSpec(8 * TAG_BYTES, nonce));
             cipher.updateAAD(HexFormat.of().parseHex(id.hex()));
             return cipher.doFinal(input);

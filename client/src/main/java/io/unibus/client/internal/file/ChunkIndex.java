@@ -1,12 +1,13 @@
 package io.unibus.client.internal.file;
 
 import io.unibus.client.file.FileUpload;
-import java.io.InputStream;
-import java.io.ByteArrayOutputStream;
-import java.security.MessageDigest;
-import java.io.IOException;
-import java.util.Arrays;
 import io.unibus.protocol.digest.Sha256Digest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.MessageDigest;
+import java.util.Arrays;
+
 /** The SHA-256 of each chunk of a content, in their order. The array is not copied. */
 @SuppressWarnings("ArrayRecordComponent")
 record ChunkIndex(byte[] hashes) {
@@ -39,6 +40,7 @@ record ChunkIndex(byte[] hashes) {
 
     boolean matches(int chunk, byte[] plain) {
         int from = chunk * FileDescriptor.HASH_BYTES;
-        return MessageDigest.isEqual(Sha256Digest.of(plain), Arrays.copyOfRange(hashes, from, from + FileDescriptor.HASH_BYTES));
+        return MessageDigest.isEqual(
+                Sha256Digest.of(plain), Arrays.copyOfRange(hashes, from, from + FileDescriptor.HASH_BYTES));
     }
 }

@@ -1,9 +1,10 @@
 package io.unibus.client.internal.file;
 
-import java.io.InputStream;
 import io.unibus.client.ClientException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
+
 /** The content of a file as a stream. The cause of each failure is the client's exception. Read by one thread; any may close it. */
 final class ChunkInput extends InputStream {
 
@@ -18,7 +19,9 @@ final class ChunkInput extends InputStream {
 
     private boolean fill() throws IOException {
         try {
-            current = current.hasRemaining() ? current : chunks.next().map(ByteBuffer::wrap).orElse(current);
+            current = current.hasRemaining()
+                    ? current
+                    : chunks.next().map(ByteBuffer::wrap).orElse(current);
             return current.hasRemaining();
         } catch (ClientException e) {
             throw new IOException(e.getMessage(), e);

@@ -1,11 +1,12 @@
 package io.unibus.client.internal.file;
 
-import java.io.InputStream;
 import io.unibus.protocol.internal.file.FileId;
 import java.io.ByteArrayOutputStream;
-import java.security.MessageDigest;
 import java.io.IOException;
+import java.io.InputStream;
+import java.security.MessageDigest;
 import java.util.Optional;
+
 /** Fetches the chunks of a file ahead of their use, and returns only what the sender has signed. Used by one thread. */
 final class ChunkReader {
 
@@ -39,7 +40,8 @@ final class ChunkReader {
     /** Skips the first chunks as far as a copy has them, and returns their length. Call it before {@link #next}. */
     long skipThoseOf(InputStream copy) throws IOException {
         long length = 0;
-        while (requested < descriptor.contentChunks() && index.matches(requested, copy.readNBytes(descriptor.lengthOf(requested)))) {
+        while (requested < descriptor.contentChunks()
+                && index.matches(requested, copy.readNBytes(descriptor.lengthOf(requested)))) {
             length += descriptor.lengthOf(requested++);
         }
         return length;

@@ -1,17 +1,18 @@
 package io.unibus.client.internal.file;
 
-import io.unibus.client.internal.codec.EncryptedRoomCodec;
-import java.util.function.Supplier;
-import io.unibus.client.internal.runtime.ClientRuntime;
-import java.util.concurrent.CompletableFuture;
-import io.unibus.protocol.frame.FrameMessage;
-import io.unibus.client.internal.chain.RoomEpochs;
-import java.util.function.BooleanSupplier;
 import io.unibus.client.ClientException;
-import io.unibus.client.internal.http.FileStorage;
-import java.util.Optional;
-import java.util.function.Function;
 import io.unibus.client.Receipt;
+import io.unibus.client.internal.chain.RoomEpochs;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.http.FileStorage;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.protocol.frame.FrameMessage;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
 /**
  * The room around its files.
  *

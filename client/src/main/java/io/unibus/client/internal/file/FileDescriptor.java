@@ -1,19 +1,20 @@
 package io.unibus.client.internal.file;
 
 import io.unibus.client.file.FileUpload;
-import io.unibus.client.internal.queue.record.QueueInput;
-import io.unibus.protocol.internal.file.FileId;
-import java.nio.charset.StandardCharsets;
-import io.unibus.protocol.MalformedException;
-import java.time.Duration;
-import io.unibus.protocol.RoomId;
-import io.unibus.protocol.Endpoint;
-import java.util.Optional;
-import io.unibus.protocol.frame.MessageType;
-import io.unibus.client.internal.queue.record.QueueOutput;
-import io.unibus.protocol.internal.file.FileReservation;
 import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.queue.record.QueueInput;
+import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.internal.file.FileReservation;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * All that a reader needs of a file. Its chunks hold the content, and then its <em>index</em>: the SHA-256 of each chunk of the content.
  * Every member has the key, so only the index proves the sender. The arrays are not copied.
@@ -28,25 +29,41 @@ record FileDescriptor(String name, MessageType type, long size, byte[] root, byt
     static final int PLAIN_BYTES = FileReservation.PLAIN_BYTES;
 
     FileDescriptor {
-        if (name.isEmpty() || name.getBytes(StandardCharsets.UTF_8).length > FileUpload.MAX_NAME_BYTES || size > FileUpload.MAX_BYTES || root.length != HASH_BYTES || key.length != KEY_BYTES) {
+        if (name.isEmpty()
+                || name.getBytes(StandardCharsets.UTF_8).length > FileUpload.MAX_NAME_BYTES
+                || size > FileUpload.MAX_BYTES
+                || root.length != HASH_BYTES
+                || key.length != KEY_BYTES) {
             throw new MalformedException("file", "a value of its descriptor is out of range");
         }
     }
 
     static FileDescriptor decode(byte[] bytes) {
         QueueInput in = new QueueInput(ByteBuffer.wrap(bytes));
-        FileDescriptor descriptor = new FileDescriptor(in.text(), new MessageType(in.text()), in.number(), in.bytes(), in.bytes());
+        FileDescriptor descriptor =
+                new FileDescriptor(in.text(), new MessageType(in.text()), in.number(), in.bytes(), in.bytes());
         in.requireEnd();
         return descriptor;
     }
 
     byte[] encode() {
-        return new QueueOutput().text(name).text(type.value()).number(size).bytes(root).bytes(key).toBytes();
+        return new QueueOutput()
+                .text(name)
+                .text(type.value())
+                .number(size)
+                .bytes(root)
+                .bytes(key)
+                .toBytes();
     }
 
     /** Returns the id, which fits no other descriptor, room or sender. */
     FileId idIn(RoomId room, Endpoint sender) {
-        byte[] named = new QueueOutput().text("unibus file v1").text(room.value()).endpoint(sender).raw(encode()).toBytes();
+        byte[] named = new QueueOutput()
+                .text("unibus file v1")
+                .text(room.value())
+                .endpoint(sender)
+                .raw(encode())
+                .toBytes();
         return new FileId(QueueId.digestOf(named).toString());
     }
 
@@ -72,7 +89,9 @@ record FileDescriptor(String name, MessageType type, long size, byte[] root, byt
 
     /** Returns the length of a chunk's plaintext. */
     int lengthOf(int chunk) {
-        long rest = chunk < contentChunks() ? size - (long) chunk * PLAIN_BYTES : indexBytes() - (long) (chunk - contentChunks()) * PLAIN_BYTES;
+        long rest = chunk < contentChunks()
+                ? size - (long) chunk * PLAIN_BYTES
+                : indexBytes() - (long) (chunk - contentChunks()) * PLAIN_BYTES;
         return (int) Math.min(PLAIN_BYTES, rest);
     }
 

@@ -1,35 +1,36 @@
 package io.unibus.client.internal.file;
 
-import io.unibus.protocol.frame.FrameMessage;
-import io.unibus.client.internal.queue.log.HeldFiles;
-import java.util.ArrayList;
-import java.io.UncheckedIOException;
-import io.unibus.client.file.FileNotice;
-import io.unibus.client.job.JobContent;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Path;
-import io.unibus.protocol.internal.file.FileId;
-import io.unibus.protocol.JsonWriter;
-import java.util.Comparator;
-import java.util.Collections;
-import io.unibus.client.file.RoomFiles;
-import java.io.IOException;
-import java.util.regex.Pattern;
-import io.unibus.protocol.internal.file.FileReservation;
-import io.unibus.client.internal.runtime.ClientLog;
-import io.unibus.protocol.internal.file.FileStatus;
-import java.io.InputStream;
-import io.unibus.client.file.FileProgress;
 import io.unibus.client.OutcomeUnknownException;
-import java.util.List;
-import java.time.Duration;
-import java.util.Optional;
-import io.unibus.protocol.internal.file.FilePage;
-import io.unibus.client.Receipt;
-import io.unibus.client.file.FileUpload;
-import io.unibus.client.file.StoredFile;
 import io.unibus.client.ProblemException;
+import io.unibus.client.Receipt;
+import io.unibus.client.file.FileNotice;
+import io.unibus.client.file.FileProgress;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.RoomFiles;
+import io.unibus.client.file.StoredFile;
+import io.unibus.client.internal.queue.log.HeldFiles;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.job.JobContent;
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.JsonWriter;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.internal.file.FilePage;
+import io.unibus.protocol.internal.file.FileReservation;
+import io.unibus.protocol.internal.file.FileStatus;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+
 /** The files of one room, for the program and for the room's queue. Thread-safe; closed by its room. */
 public final class FileEngine implements RoomFiles, HeldFiles {
 
@@ -59,10 +60,18 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public StoredFile put(FileUpload upload) {
-        Duration history = room.epochs().sealingState().policy().history().map(HistoryPolicy::maxAge).orElse(DEFAULT_KEEP);
-        FileUpload kept = upload.keep(upload.keep().orElse(Collections.min(List.of(FileReservation.LONGEST_KEEP, Collections.max(List.of(DEFAULT_KEEP, history))))));
+        Duration history = room.epochs()
+                .sealingState()
+                .policy()
+                .history()
+                .map(HistoryPolicy::maxAge)
+                .orElse(DEFAULT_KEEP);
+        FileUpload kept = upload.keep(upload.keep()
+                .orElse(Collections.min(
+                        List.of(FileReservation.LONGEST_KEEP, Collections.max(List.of(DEFAULT_KEEP, history))))));
         return run(PATIENCE, transfer -> {
-            try (UploadJournal journal = UploadJournal.open(upload, room.epochs().room()).orElse(null)) {
+            try (UploadJournal journal =
+                    UploadJournal.open(upload, room.epochs().room()).orElse(null)) {
                 StoredFile file = new FileSender(room, seals, transfer, kept).send(Optional.ofNullable(journal));
                 announce(file);
                 if (journal != null) {
@@ -75,9 +84,12 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     private void announce(StoredFile file) {
         FileNotice notice = new FileNotice(file.id(), file.name(), file.type(), file.size());
-        CompletableFuture<Receipt> sent = CompletableFuture.completedFuture(FrameMessage.wrap(FileNotice.TYPE, JsonWriter.object(notice::writeFields))).thenCompose(room.publish());
+        CompletableFuture<Receipt> sent = CompletableFuture.completedFuture(
+                        FrameMessage.wrap(FileNotice.TYPE, JsonWriter.object(notice::writeFields)))
+                .thenCompose(room.publish());
         if (!room.runtime().await(sent, PATIENCE) || sent.isCompletedExceptionally()) {
-            throw new OutcomeUnknownException("the file is stored as " + file.id() + ", but no node has confirmed the message that announces it: tell the members its id");
+            throw new OutcomeUnknownException("the file is stored as " + file.id()
+                    + ", but no node has confirmed the message that announces it: tell the members its id");
         }
     }
 
@@ -93,7 +105,8 @@ public final class FileEngine implements RoomFiles, HeldFiles {
             Optional<FileId> after = next;
             FilePage page = transfer.ask(storage -> storage.page(after));
             page.files().forEach(status -> openListed(transfer, status).ifPresent(files::add));
-            next = page.next().filter(id -> id.hex().compareTo(after.map(FileId::hex).orElse("")) > 0);
+            next = page.next()
+                    .filter(id -> id.hex().compareTo(after.map(FileId::hex).orElse("")) > 0);
         } while (next.isPresent());
         files.sort(Comparator.comparing(opened -> opened.file().sentAt()));
         return files;
@@ -124,7 +137,9 @@ public final class FileEngine implements RoomFiles, HeldFiles {
             FileId id = new FileId(nameOrId);
             return transfer.ask(storage -> seals.open(id, storage.status(id)));
         }
-        List<FileSeals.Opened> named = readAll(transfer).stream().filter(opened -> opened.file().name().equals(nameOrId)).toList();
+        List<FileSeals.Opened> named = readAll(transfer).stream()
+                .filter(opened -> opened.file().name().equals(nameOrId))
+                .toList();
         if (named.stream().map(opened -> opened.file().sender()).distinct().count() > 1) {
             throw FileProblems.ambiguous();
         }
@@ -159,16 +174,21 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     @Override
     public void delete(String nameOrId) {
         try (FileTransfer transfer = new FileTransfer(room, PATIENCE)) {
-            FileId id = ID_FORM.matcher(nameOrId).matches() ? new FileId(nameOrId) : resolve(transfer, nameOrId).id();
-            var unused = transfer.ask(storage -> storage.status(id)); // a repeated deletion cannot tell whether the file existed
+            FileId id = ID_FORM.matcher(nameOrId).matches()
+                    ? new FileId(nameOrId)
+                    : resolve(transfer, nameOrId).id();
+            var unused = transfer.ask(
+                    storage -> storage.status(id)); // a repeated deletion cannot tell whether the file existed
             transfer.tell(storage -> storage.delete(id));
         }
     }
 
     @Override
     public String hold(JobContent content, Duration patience) {
-        FileUpload upload = FileUpload.of("job", content.size(), content::stream).type(content.type());
-        return run(patience, transfer -> new FileSender(room, seals, transfer, upload).send(Optional.empty())).id();
+        FileUpload upload =
+                FileUpload.of("job", content.size(), content::stream).type(content.type());
+        return run(patience, transfer -> new FileSender(room, seals, transfer, upload).send(Optional.empty()))
+                .id();
     }
 
     @Override

@@ -1,7 +1,8 @@
 package io.unibus.client.internal.file;
 
-import io.unibus.protocol.internal.file.FileId;
 import io.unibus.client.ProblemException;
+import io.unibus.protocol.internal.file.FileId;
+
 /** The failures of files that the client finds itself. */
 final class FileProblems {
 
@@ -12,22 +13,38 @@ final class FileProblems {
     private FileProblems() {}
 
     static ProblemException changed() {
-        return new ProblemException(409, "file-changed", "The source changed while it was read, so no file was stored. Send it again when it is finished.");
+        return new ProblemException(
+                409,
+                "file-changed",
+                "The source changed while it was read, so no file was stored. Send it again when it is finished.");
     }
 
     static ProblemException damaged(FileId id, String why) {
-        return new ProblemException(409, DAMAGED, "File " + id + " is not what its sender has signed: " + why + ". Have it sent again, and tell the node's operator.");
+        return new ProblemException(
+                409,
+                DAMAGED,
+                "File " + id + " is not what its sender has signed: " + why
+                        + ". Have it sent again, and tell the node's operator.");
     }
 
     static ProblemException unreadable(FileId id) {
-        return new ProblemException(403, UNREADABLE, "File " + id + " is sealed under a key from before you joined the room. Have it sent again.");
+        return new ProblemException(
+                403,
+                UNREADABLE,
+                "File " + id + " is sealed under a key from before you joined the room. Have it sent again.");
     }
 
     static ProblemException notFound() {
-        return new ProblemException(404, NOT_FOUND, "The room has no complete file with this name or id. It may have expired; `unibus file list` shows the others.");
+        return new ProblemException(
+                404,
+                NOT_FOUND,
+                "The room has no complete file with this name or id. It may have expired; `unibus file list` shows the others.");
     }
 
     static ProblemException ambiguous() {
-        return new ProblemException(409, "file-ambiguous", "Several members have sent a file with this name. Give an id from `unibus file list`.");
+        return new ProblemException(
+                409,
+                "file-ambiguous",
+                "Several members have sent a file with this name. Give an id from `unibus file list`.");
     }
 }

@@ -1,28 +1,26 @@
 package io.unibus.client.internal.file;
 
-import java.nio.file.attribute.PosixFilePermission;
-import java.util.Set;
-import java.nio.file.CopyOption;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import io.unibus.client.file.FileProgress;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import io.unibus.client.internal.state.DurableFiles;
-import java.nio.channels.Channels;
-import io.unibus.client.file.StoredFile;
-import java.nio.file.LinkOption;
-import java.nio.file.StandardOpenOption;
 import io.unibus.client.ProblemException;
-import java.io.IOException;
-import java.util.function.LongConsumer;
-import java.nio.file.StandardCopyOption;
-import io.unibus.client.internal.runtime.ClientFailures;
-import java.io.OutputStream;
-import java.nio.channels.OverlappingFileLockException;
-import java.util.Optional;
+import io.unibus.client.file.FileProgress;
+import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.state.DurableFiles;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.LongConsumer;
+
 /** Downloads into a hidden file beside the target, which gets its name when it is complete. A later download resumes that file. */
 final class FileSaver {
 
@@ -31,13 +29,20 @@ final class FileSaver {
     static Path save(ChunkReader chunks, StoredFile file, Path target, FileProgress progress) throws IOException {
         boolean isNamedBySender = Files.isDirectory(target);
         Path path = isNamedBySender ? target.resolve(file.safeName()) : target;
-        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS) && (isNamedBySender || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS))) {
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)
+                && (isNamedBySender || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS))) {
             throw new FileAlreadyExistsException(path.toString());
         }
         String key = file.id() + path.getFileName();
-        Path part = path.toAbsolutePath().getParent().toRealPath().resolve(".unibus-" + QueueId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
-        Optional<Set<PosixFilePermission>> mode = Files.exists(path) && DurableFiles.isPosix(path) ? Optional.of(Files.getPosixFilePermissions(path)) : Optional.empty();
-        FileChannel channel = WorkFiles.lock(part, mode).orElseThrow(() -> new IOException("another download writes " + path + ": wait for it"));
+        Path part = path.toAbsolutePath()
+                .getParent()
+                .toRealPath()
+                .resolve(".unibus-" + QueueId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
+        Optional<Set<PosixFilePermission>> mode = Files.exists(path) && DurableFiles.isPosix(path)
+                ? Optional.of(Files.getPosixFilePermissions(path))
+                : Optional.empty();
+        FileChannel channel = WorkFiles.lock(part, mode)
+                .orElseThrow(() -> new IOException("another download writes " + path + ": wait for it"));
         try (channel) {
             fill(channel, chunks, done -> progress.moved(done, file.size()));
             if (isNamedBySender) {

@@ -1,21 +1,22 @@
 package io.unibus.client.internal.file;
 
-import io.unibus.protocol.chain.ChainState;
-import io.unibus.client.internal.codec.EncryptedRoomCodec;
-import io.unibus.protocol.frame.SealedFrame;
-import io.unibus.protocol.internal.file.FileStatus;
-import io.unibus.protocol.internal.file.FileId;
-import io.unibus.protocol.internal.file.SealedDescriptor;
-import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.client.UnreachableException;
-import io.unibus.protocol.frame.FrameRefusedException;
-import io.unibus.protocol.MalformedException;
-import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.client.file.StoredFile;
+import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.queue.log.QueueFrames;
-import java.util.List;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.chain.ChainState;
+import io.unibus.protocol.frame.FrameHeader;
+import io.unibus.protocol.frame.FrameMessage;
+import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.FrameSealer;
 import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.frame.SealedFrame;
+import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.internal.file.FileStatus;
+import io.unibus.protocol.internal.file.SealedDescriptor;
+import java.util.List;
+
 /** Seals descriptors as frames of their room, and verifies them. Each method may wait for a node. Thread-safe; closed with its room. */
 final class FileSeals implements AutoCloseable {
 
@@ -38,8 +39,13 @@ final class FileSeals implements AutoCloseable {
         }
         ChainState chain = room.epochs().sealingState();
         EncryptedRoomCodec.FrameSigner signer = room.signer();
-        try (FrameSealer sealer = room.epochs().sealingKey(chain).newSealer(signer.endpoint(), signer.signatures(), signer.random())) {
-            return SealedDescriptor.of(sealer.seal(List.of(FrameMessage.wrap(TYPE, descriptor.encode())), room.runtime().instant(), chain).array());
+        try (FrameSealer sealer =
+                room.epochs().sealingKey(chain).newSealer(signer.endpoint(), signer.signatures(), signer.random())) {
+            return SealedDescriptor.of(sealer.seal(
+                            List.of(FrameMessage.wrap(TYPE, descriptor.encode())),
+                            room.runtime().instant(),
+                            chain)
+                    .array());
         }
     }
 
@@ -49,15 +55,28 @@ final class FileSeals implements AutoCloseable {
         long now = room.runtime().nanoTime();
         try {
             FrameHeader header = SealedFrame.parse(sealed).header();
-            if (room.epochs().fetchLink(header.head().number(), now) && !room.epochs().fetchKey(header.epoch())) {
+            if (room.epochs().fetchLink(header.head().number(), now)
+                    && !room.epochs().fetchKey(header.epoch())) {
                 throw FileProblems.unreadable(id);
             }
             FrameMessage message = frames.open(sealed, now).messages().get(0);
             FileDescriptor descriptor = FileDescriptor.decode(message.bytes());
-            if (!message.type().equals(TYPE) || !descriptor.idIn(room.epochs().room(), header.sender()).equals(id)) {
+            if (!message.type().equals(TYPE)
+                    || !descriptor.idIn(room.epochs().room(), header.sender()).equals(id)) {
                 throw FileProblems.damaged(id, "it has the descriptor of another file");
             }
-            return new Opened(id, descriptor, new StoredFile(id.hex(), descriptor.name(), descriptor.type(), descriptor.size(), header.sender(), frames.members().nameOf(header.sender()), header.time(), status.expiresAt()));
+            return new Opened(
+                    id,
+                    descriptor,
+                    new StoredFile(
+                            id.hex(),
+                            descriptor.name(),
+                            descriptor.type(),
+                            descriptor.size(),
+                            header.sender(),
+                            frames.members().nameOf(header.sender()),
+                            header.time(),
+                            status.expiresAt()));
         } catch (FrameRefusedException | MalformedException e) {
             throw FileProblems.damaged(id, "its descriptor does not verify");
         }

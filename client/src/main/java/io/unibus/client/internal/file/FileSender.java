@@ -1,19 +1,20 @@
 package io.unibus.client.internal.file;
 
-import io.unibus.client.internal.runtime.ClientRuntime;
-import java.util.concurrent.CompletableFuture;
-import io.unibus.protocol.internal.file.FileId;
+import io.unibus.client.ProblemException;
+import io.unibus.client.file.FileUpload;
+import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
-import java.io.IOException;
-import java.io.ByteArrayInputStream;
+import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.protocol.internal.file.FileId;
 import io.unibus.protocol.internal.file.FileStatus;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
-import io.unibus.client.file.FileUpload;
-import io.unibus.client.file.StoredFile;
-import io.unibus.client.ProblemException;
-import io.unibus.client.internal.runtime.ClientFailures;
+import java.util.concurrent.CompletableFuture;
+
 /** One upload. It hashes the source first, and encrypts a chunk only if it still has that hash. So no nonce serves two plaintexts. */
 final class FileSender {
 
@@ -36,7 +37,9 @@ final class FileSender {
         byte[] key = new byte[FileDescriptor.KEY_BYTES];
         room.signer().random().nextBytes(key);
         FileDescriptor fresh = new FileDescriptor(upload.name(), upload.type(), upload.size(), index.root(), key);
-        FileDescriptor descriptor = journal.flatMap(UploadJournal::read).filter(earlier -> resumeOrDiscard(earlier, fresh)).orElse(fresh);
+        FileDescriptor descriptor = journal.flatMap(UploadJournal::read)
+                .filter(earlier -> resumeOrDiscard(earlier, fresh))
+                .orElse(fresh);
         FileId id = idOf(descriptor);
         if (journal.isPresent()) {
             journal.get().write(descriptor);
@@ -46,13 +49,14 @@ final class FileSender {
             if (!status.isComplete()) {
                 sendChunks(id, descriptor, index, status);
             }
-            return transfer.ask(storage -> seals.open(id, storage.complete(id, seals.seal(descriptor)))).file();
+            return transfer.ask(storage -> seals.open(id, storage.complete(id, seals.seal(descriptor))))
+                    .file();
         } catch (IOException | RuntimeException e) {
             if (journal.isEmpty() || (e instanceof ProblemException && !ClientFailures.isTransient(e))) {
                 abandon(id);
-if (journal.isPresent()) {
-journal.get().delete();
-}
+                if (journal.isPresent()) {
+                    journal.get().delete();
+                }
             }
             throw e;
         }
@@ -69,14 +73,16 @@ journal.get().delete();
         if (status.isEmpty()) {
             return false;
         }
-        boolean isSame = idOf(fresh.withKey(earlier.key())).equals(id) && status.get().reservation().keep().equals(upload.keep());
+        boolean isSame = idOf(fresh.withKey(earlier.key())).equals(id)
+                && status.get().reservation().keep().equals(upload.keep());
         if (!isSame && !status.get().isComplete()) {
             transfer.tell(storage -> storage.delete(id));
         }
         return isSame;
     }
 
-    private void sendChunks(FileId id, FileDescriptor descriptor, ChunkIndex index, FileStatus status) throws IOException {
+    private void sendChunks(FileId id, FileDescriptor descriptor, ChunkIndex index, FileStatus status)
+            throws IOException {
         ChunkCipher cipher = new ChunkCipher(descriptor, id);
         InputStream hashes = new ByteArrayInputStream(index.hashes());
         try (InputStream content = upload.open()) {
@@ -118,7 +124,8 @@ journal.get().delete();
     /** Frees the reserved space with one request, also after an interrupt. If that fails, the node frees it a day later. */
     private void abandon(FileId id) {
         transfer.close();
-        CompletableFuture<Void> deleted = CompletableFuture.runAsync(() -> room.storage().delete(id), room.runtime().executor(ClientRuntime.Work.CALLS));
+        CompletableFuture<Void> deleted = CompletableFuture.runAsync(
+                () -> room.storage().delete(id), room.runtime().executor(ClientRuntime.Work.CALLS));
         if (!Thread.currentThread().isInterrupted()) {
             boolean unused = room.runtime().await(deleted, Duration.ofSeconds(5));
         }

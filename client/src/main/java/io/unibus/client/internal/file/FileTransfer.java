@@ -1,22 +1,23 @@
 package io.unibus.client.internal.file;
 
-import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.ClientClosedException;
-import io.unibus.client.internal.job.JobWaits;
-import io.unibus.client.internal.http.FileStorage;
-import java.util.concurrent.CompletableFuture;
-import java.util.OptionalLong;
-import java.util.function.Consumer;
-import java.util.Queue;
-import java.time.Duration;
 import io.unibus.client.ClientException;
-import java.util.Optional;
-import io.unibus.client.internal.runtime.RetryBackoff;
-import java.util.function.Supplier;
-import java.util.ArrayDeque;
 import io.unibus.client.ProblemException;
+import io.unibus.client.internal.http.FileStorage;
+import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.RetryBackoff;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+
 /** The requests of one operation, which are repeated while no node answers. Used by one thread; any thread may close it. */
 final class FileTransfer implements AutoCloseable {
 
@@ -52,7 +53,9 @@ final class FileTransfer implements AutoCloseable {
             } catch (ClientException e) {
                 long now = runtime.nanoTime();
                 failingSince = OptionalLong.of(failingSince.orElse(now));
-                if (!ClientFailures.isTransient(e) || ClientFailures.isMigration(e) || now - failingSince.getAsLong() >= patience.toNanos()) {
+                if (!ClientFailures.isTransient(e)
+                        || ClientFailures.isMigration(e)
+                        || now - failingSince.getAsLong() >= patience.toNanos()) {
                     throw explain(e);
                 }
             }
@@ -84,12 +87,14 @@ final class FileTransfer implements AutoCloseable {
 
     /** Moves a chunk on another thread. The work returns its plaintext. */
     void start(Supplier<byte[]> work) {
-        inFlight.add(CompletableFuture.supplyAsync(() -> {
-            long begin = runtime.nanoTime();
-            byte[] plain = work.get();
-            isQuick = runtime.nanoTime() - begin < SLOW_NANOS;
-            return plain;
-        }, runtime.executor(ClientRuntime.Work.CALLS)));
+        inFlight.add(CompletableFuture.supplyAsync(
+                () -> {
+                    long begin = runtime.nanoTime();
+                    byte[] plain = work.get();
+                    isQuick = runtime.nanoTime() - begin < SLOW_NANOS;
+                    return plain;
+                },
+                runtime.executor(ClientRuntime.Work.CALLS)));
     }
 
     /** Waits for the oldest chunk. One that has failed stays the oldest, so that no reader can skip it. */

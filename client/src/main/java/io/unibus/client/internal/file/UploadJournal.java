@@ -1,18 +1,19 @@
 package io.unibus.client.internal.file;
 
-import java.nio.channels.FileChannel;
-import java.nio.channels.Channels;
-import java.util.Optional;
-import io.unibus.protocol.MalformedException;
-import java.nio.file.Files;
-import io.unibus.protocol.RoomId;
-import io.unibus.protocol.internal.file.SealedDescriptor;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.internal.queue.record.QueueId;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.Path;
+import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.file.SealedDescriptor;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+
 /**
  * A private, locked file with the descriptor of an unfinished upload. If it is lost, the upload begins anew with another key. Closed by
  * whoever opened it.
@@ -32,13 +33,16 @@ final class UploadJournal implements AutoCloseable {
         if (upload.journal().isEmpty()) {
             return Optional.empty();
         }
-        Path file = Files.createDirectories(upload.journal().get()).resolve(room + "." + QueueId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)));
-        return WorkFiles.lock(file, Optional.of(PosixFilePermissions.fromString("rw-------"))).map(channel -> new UploadJournal(file, channel));
+        Path file = Files.createDirectories(upload.journal().get())
+                .resolve(room + "." + QueueId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)));
+        return WorkFiles.lock(file, Optional.of(PosixFilePermissions.fromString("rw-------")))
+                .map(channel -> new UploadJournal(file, channel));
     }
 
     Optional<FileDescriptor> read() {
         try {
-            return Optional.of(FileDescriptor.decode(Channels.newInputStream(channel.position(0)).readNBytes(SealedDescriptor.MOST_BYTES)));
+            return Optional.of(FileDescriptor.decode(
+                    Channels.newInputStream(channel.position(0)).readNBytes(SealedDescriptor.MOST_BYTES)));
         } catch (IOException | MalformedException e) {
             return Optional.empty();
         }

@@ -1,17 +1,18 @@
 package io.unibus.client.internal.file;
 
-import java.nio.channels.FileChannel;
-import java.util.Set;
-import java.nio.file.attribute.PosixFilePermission;
 import io.unibus.client.internal.state.DurableFiles;
-import java.util.Optional;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.LinkOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.Path;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.Set;
+
 /** Opens the local files in which a transfer leaves its state for the next process. */
 final class WorkFiles {
 
@@ -21,8 +22,13 @@ final class WorkFiles {
     static Optional<FileChannel> lock(Path file, Optional<Set<PosixFilePermission>> mode) throws IOException {
         FileChannel channel = FileChannel.open(
                 file,
-                Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS),
-                mode.filter(given -> DurableFiles.isPosix(file)).map(PosixFilePermissions::asFileAttribute).stream().toArray(FileAttribute<?>[]::new));
+                Set.of(
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.READ,
+                        StandardOpenOption.WRITE,
+                        LinkOption.NOFOLLOW_LINKS),
+                mode.filter(given -> DurableFiles.isPosix(file)).map(PosixFilePermissions::asFileAttribute).stream()
+                        .toArray(FileAttribute<?>[]::new));
         boolean isLocked = false;
         try {
             isLocked = channel.tryLock() != null;

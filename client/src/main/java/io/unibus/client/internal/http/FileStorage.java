@@ -1,19 +1,20 @@
 package io.unibus.client.internal.http;
 
-import io.unibus.protocol.internal.file.FileReservation;
-import java.util.Optional;
-import io.unibus.protocol.JsonWriter;
-import java.util.function.Consumer;
-import io.unibus.protocol.internal.file.SealedDescriptor;
-import java.util.function.Function;
+import io.unibus.client.ProblemException;
+import io.unibus.client.UnexpectedAnswerException;
 import io.unibus.protocol.JsonObject;
-import io.unibus.protocol.internal.file.FilePage;
+import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
-import io.unibus.client.UnexpectedAnswerException;
-import io.unibus.client.ProblemException;
-import io.unibus.protocol.internal.file.FileStatus;
 import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.internal.file.FilePage;
+import io.unibus.protocol.internal.file.FileReservation;
+import io.unibus.protocol.internal.file.FileStatus;
+import io.unibus.protocol.internal.file.SealedDescriptor;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
 /** The routes for the files of one room. Each request may go to another node, and may be repeated. Thread-safe. */
 public final class FileStorage {
 
@@ -32,7 +33,8 @@ public final class FileStorage {
     }
 
     public void putChunk(FileId id, int number, byte[] chunk) {
-        var unused = http.sendRepeatable("PUT", path + "/" + id + "/chunks/" + number, FileReservation.CHUNK_TYPE, chunk);
+        var unused =
+                http.sendRepeatable("PUT", path + "/" + id + "/chunks/" + number, FileReservation.CHUNK_TYPE, chunk);
     }
 
     public FileStatus complete(FileId id, SealedDescriptor descriptor) {
@@ -48,11 +50,15 @@ public final class FileStorage {
     }
 
     public byte[] chunk(FileId id, int number) {
-        return http.fetch(path + "/" + id + "/chunks/" + number, FileReservation.CHUNK_TYPE).body();
+        return http.fetch(path + "/" + id + "/chunks/" + number, FileReservation.CHUNK_TYPE)
+                .body();
     }
 
     public FilePage page(Optional<FileId> after) {
-        return parse(http.get(path + "?limit=" + FilePage.MOST_FILES + after.map(id -> "&after=" + id).orElse("")), FilePage::fromJson);
+        return parse(
+                http.get(path + "?limit=" + FilePage.MOST_FILES
+                        + after.map(id -> "&after=" + id).orElse("")),
+                FilePage::fromJson);
     }
 
     /** Deletes a file, unless it is gone. */
@@ -74,7 +80,8 @@ public final class FileStorage {
         try {
             return parser.apply(JsonObject.parseAnswer(answer));
         } catch (MalformedException e) {
-            throw new UnexpectedAnswerException("this version cannot read the node's answer about a file: " + e.getMessage(), e);
+            throw new UnexpectedAnswerException(
+                    "this version cannot read the node's answer about a file: " + e.getMessage(), e);
         }
     }
 }

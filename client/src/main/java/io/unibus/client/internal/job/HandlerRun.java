@@ -1,10 +1,9 @@
 package io.unibus.client.internal.job;
 
-import io.unibus.client.internal.queue.record.QueueContent;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
-import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.call.HandlerErrors;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobHandler;

@@ -2,8 +2,6 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.queue.log.QueueFiles;
-import io.unibus.client.call.CallPart;
-import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;

@@ -138,7 +138,8 @@ final class QueueResults implements LedgerObserver {
         if (found.isPresent()
                 && found.get().record() instanceof QueueRecord.Done done
                 && done.job().equals(job.id())) {
-            return new JobResult(found.get().sender(), job.attempts(), log.files().contentOf(done.result(), JobWaits.PATIENCE));
+            return new JobResult(
+                    found.get().sender(), job.attempts(), log.files().contentOf(done.result(), JobWaits.PATIENCE));
         }
         throw trimmed(job);
     }

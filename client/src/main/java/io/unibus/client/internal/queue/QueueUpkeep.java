@@ -95,8 +95,9 @@ final class QueueUpkeep implements LedgerObserver {
         long now = log.host().runtime().millis();
         long age = log.host().policy().maxAge().toMillis();
         synchronized (live) {
-            boolean isDue =
-                    uncutSince < now - age / 4 || live.state().oldestEnd().orElse(now) < now - age - age / 10 || (uncutSince < now - FILE_SWEEP_MILLIS && log.files().hasUnneeded());
+            boolean isDue = uncutSince < now - age / 4
+                    || live.state().oldestEnd().orElse(now) < now - age - age / 10
+                    || (uncutSince < now - FILE_SWEEP_MILLIS && log.files().hasUnneeded());
             if (isDue && sweep.map(PendingWrite::isOver).orElse(true)) {
                 sweep = Optional.of(log.writer().write(new QueueRecord.Sweep()));
             }

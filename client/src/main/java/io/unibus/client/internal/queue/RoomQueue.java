@@ -1,30 +1,30 @@
 package io.unibus.client.internal.queue;
 
-import io.unibus.client.internal.queue.ledger.RecordVerdict;
-import io.unibus.client.internal.queue.log.QueueFiles;
-import io.unibus.client.internal.queue.record.QueueContent;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.job.JobEngine;
+import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.CheckpointKeeper;
 import io.unibus.client.internal.queue.log.EndedJobs;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueCheckpoints;
+import io.unibus.client.internal.queue.log.QueueFiles;
 import io.unibus.client.internal.queue.log.QueueFrames;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueReader;
 import io.unibus.client.internal.queue.log.QueueWriter;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -79,7 +79,8 @@ public final class RoomQueue implements JobEngine {
                 writer,
                 new FrameCache(host, live, frames),
                 new EndedJobs(host, live, frames, checkpoints),
-                new QueueFiles(host, live, writer.id()), frames.members());
+                new QueueFiles(host, live, writer.id()),
+                frames.members());
         this.keeper = new CheckpointKeeper(host, live, reader, writer, checkpoints);
         this.workers = new QueueWorkers(log);
         this.results = new QueueResults(log);
@@ -89,7 +90,8 @@ public final class RoomQueue implements JobEngine {
         // written.
         live.observe(List.of(
                 log.records(),
-                log.ended(), log.files(),
+                log.ended(),
+                log.files(),
                 results,
                 workers,
                 new LeaseWatch(log, job -> workers.worksOn(job.source()) || results.isAwaited(job)),
@@ -310,7 +312,8 @@ public final class RoomQueue implements JobEngine {
                 .after(now)
                 .orElseThrow(() -> new MalformedException("cron", "the line never ticks again"));
         QueueContent content = log.files().store(request.content(), JobWaits.PATIENCE);
-        QueueRecord.Schedule record = new QueueRecord.Schedule(name, cron, zone.getId(), JobRequests.toRecord(request.at(first), content, now));
+        QueueRecord.Schedule record = new QueueRecord.Schedule(
+                name, cron, zone.getId(), JobRequests.toRecord(request.at(first), content, now));
         boolean unused = QueueRefusals.isApplied(log, write(record, content).verdict());
         return atEnd(state -> Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))
                 .orElseThrow(() ->
@@ -344,7 +347,11 @@ public final class RoomQueue implements JobEngine {
     @Override
     public boolean isIdle() {
         synchronized (live) {
-            return live.isClosed() || (workers.isIdle() && log.writer().isIdle() && keeper.isIdle() && log.files().isIdle());
+            return live.isClosed()
+                    || (workers.isIdle()
+                            && log.writer().isIdle()
+                            && keeper.isIdle()
+                            && log.files().isIdle());
         }
     }
 

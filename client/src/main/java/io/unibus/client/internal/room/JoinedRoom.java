@@ -1,7 +1,5 @@
 package io.unibus.client.internal.room;
 
-import io.unibus.client.internal.file.FileContext;
-import io.unibus.client.internal.file.FileEngine;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.ClientException;
@@ -19,6 +17,8 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.codec.HeadSightings;
 import io.unibus.client.internal.codec.RoomCodec;
+import io.unibus.client.internal.file.FileContext;
+import io.unibus.client.internal.file.FileEngine;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.history.JobContext;
 import io.unibus.client.internal.job.history.RoomJobs;
@@ -60,7 +60,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     private final AtomicReference<@Nullable RoomCalls> calls = new AtomicReference<>();
     private final AtomicReference<@Nullable JobEngine> jobs = new AtomicReference<>();
     private final AtomicReference<@Nullable ClientException> closed = new AtomicReference<>();
-private final AtomicReference<@Nullable FileEngine> files = new AtomicReference<>();
+    private final AtomicReference<@Nullable FileEngine> files = new AtomicReference<>();
     private final AtomicBoolean finished = new AtomicBoolean();
 
     /**
@@ -154,7 +154,14 @@ private final AtomicReference<@Nullable FileEngine> files = new AtomicReference<
      */
     public FileEngine files() {
         if (files.get() == null) {
-            FileContext context = new FileContext(client.runtime(), epochs.orElseThrow(this::notEncrypted), client.signer(), client.control().files(room.roomId()), () -> messages.permittedLink().isPresent(), this::publish, this::closeReason);
+            FileContext context = new FileContext(
+                    client.runtime(),
+                    epochs.orElseThrow(this::notEncrypted),
+                    client.signer(),
+                    client.control().files(room.roomId()),
+                    () -> messages.permittedLink().isPresent(),
+                    this::publish,
+                    this::closeReason);
             files.compareAndSet(null, new FileEngine(context));
         }
         return Objects.requireNonNull(files.get());
@@ -371,7 +378,7 @@ private final AtomicReference<@Nullable FileEngine> files = new AtomicReference<
     private void finish() {
         if (finished.compareAndSet(false, true)) {
             messages.finish();
-Optional.ofNullable(files.get()).ifPresent(FileEngine::close);
+            Optional.ofNullable(files.get()).ifPresent(FileEngine::close);
             epochs.ifPresent(RoomEpochs::close);
         }
     }

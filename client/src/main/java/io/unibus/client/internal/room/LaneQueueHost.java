@@ -1,6 +1,5 @@
 package io.unibus.client.internal.room;
 
-import io.unibus.client.internal.queue.log.HeldFiles;
 import io.unibus.client.Receipt;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.call.RoomCalls;
@@ -8,6 +7,7 @@ import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.http.QueueStorage;
+import io.unibus.client.internal.queue.log.HeldFiles;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.receive.LaneReports;
 import io.unibus.client.internal.runtime.ClientRuntime;
@@ -23,7 +23,7 @@ final class LaneQueueHost implements QueueHost {
     private final ClientParts client;
     private final Supplier<RoomCalls> calls;
     private final Consumer<Throwable> onFailure;
-private final HeldFiles files;
+    private final HeldFiles files;
     private final HistoryPages pages;
     private final QueueStorage storage;
 
@@ -31,12 +31,13 @@ private final HeldFiles files;
             RoomEpochs epochs,
             RoomLane lane,
             ClientParts client,
-            Supplier<RoomCalls> calls, HeldFiles files,
+            Supplier<RoomCalls> calls,
+            HeldFiles files,
             Consumer<Throwable> onFailure) {
         this.epochs = epochs;
         this.lane = lane;
         this.client = client;
-this.files = files;
+        this.files = files;
         this.calls = calls;
         this.onFailure = onFailure;
         this.pages = new HistoryPages(client.control()::history, epochs.room());
@@ -70,11 +71,11 @@ this.files = files;
 
     @Override
     public HeldFiles files() {
-return files;
-}
+        return files;
+    }
 
-@Override
-public LaneReports reports() {
+    @Override
+    public LaneReports reports() {
         return lane.reports();
     }
 

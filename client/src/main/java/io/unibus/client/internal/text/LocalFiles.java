@@ -1,11 +1,12 @@
 package io.unibus.client.internal.text;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.io.InputStream;
+import java.nio.file.attribute.BasicFileAttributes;
+
 /** Reads the files that a program names. Each failure is an {@link UncheckedIOException}. */
 public final class LocalFiles {
 

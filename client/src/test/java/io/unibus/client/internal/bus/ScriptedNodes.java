@@ -1,8 +1,8 @@
 package io.unibus.client.internal.bus;
 
-import io.unibus.client.internal.http.FileStorage;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.http.ControlPlane;
+import io.unibus.client.internal.http.FileStorage;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.protocol.BusNode;
@@ -109,10 +109,10 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     @Override
     public QueueStorage queue(RoomId room) {
         throw new UnsupportedOperationException("these nodes have no queues");
-}
+    }
 
-@Override
-public FileStorage files(RoomId room) {
-throw new UnsupportedOperationException("these nodes have no files");
+    @Override
+    public FileStorage files(RoomId room) {
+        throw new UnsupportedOperationException("these nodes have no files");
     }
 }

@@ -1,24 +1,26 @@
 package io.unibus.client.internal.file;
 
-import java.nio.file.Files;
-import org.junit.jupiter.api.Test;
-import java.util.regex.Matcher;
-import io.unibus.protocol.Endpoint;
-import io.unibus.client.file.FileUpload;
-import io.unibus.protocol.RoomId;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.nio.charset.StandardCharsets;
-import io.unibus.protocol.internal.file.FileReservation;
-import java.util.Optional;
-import io.unibus.protocol.frame.MessageType;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.file.FileUpload;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.frame.MessageType;
+import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.internal.file.FileReservation;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import java.util.HexFormat;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
-import io.unibus.protocol.internal.file.FileId;
+
 final class FileFormatTest {
 
     /** Compares with the vector of the specification, which was computed with Node.js. */
@@ -26,8 +28,10 @@ final class FileFormatTest {
     void vectorHolds() throws IOException {
         byte[] content = "hello".getBytes(StandardCharsets.UTF_8);
         ChunkIndex index = ChunkIndex.of(FileUpload.of("a.txt", content), () -> {});
-        FileDescriptor descriptor = new FileDescriptor("a.txt", MessageType.TEXT, content.length, index.root(), vector("key"));
-        FileId id = FileDescriptor.decode(descriptor.encode()).idIn(new RoomId("team"), Endpoint.ofPublicKey(vector("sender")));
+        FileDescriptor descriptor =
+                new FileDescriptor("a.txt", MessageType.TEXT, content.length, index.root(), vector("key"));
+        FileId id = FileDescriptor.decode(descriptor.encode())
+                .idIn(new RoomId("team"), Endpoint.ofPublicKey(vector("sender")));
         ChunkCipher cipher = new ChunkCipher(descriptor, id);
 
         assertThat(index.root()).isEqualTo(vector("root"));
@@ -37,11 +41,15 @@ final class FileFormatTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0", "1, 2", "262144, 2", "262145, 3", "2147483648, 8193", "2147483649, 8195", "68719476736, 262176"})
+    @CsvSource({"0, 0", "1, 2", "262144, 2", "262145, 3", "2147483648, 8193", "2147483649, 8195", "68719476736, 262176"
+    })
     void chunksFillTheReservation(long size, int chunks) {
         FileDescriptor descriptor = new FileDescriptor("a", MessageType.BYTES, size, new byte[32], new byte[32]);
-        long stored = IntStream.range(0, chunks).mapToLong(chunk -> descriptor.lengthOf(chunk) + 16L).sum();
-        assertThat(descriptor.reservation(Optional.empty())).isEqualTo(new FileReservation(stored, chunks, Optional.empty()));
+        long stored = IntStream.range(0, chunks)
+                .mapToLong(chunk -> descriptor.lengthOf(chunk) + 16L)
+                .sum();
+        assertThat(descriptor.reservation(Optional.empty()))
+                .isEqualTo(new FileReservation(stored, chunks, Optional.empty()));
     }
 
     private static byte[] vector(String name) throws IOException {

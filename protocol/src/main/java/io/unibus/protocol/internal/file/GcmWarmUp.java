@@ -1,10 +1,11 @@
 package io.unibus.protocol.internal.file;
 
 import java.security.GeneralSecurityException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
-import java.util.concurrent.atomic.AtomicBoolean;
 import javax.crypto.spec.SecretKeySpec;
+
 /**
  * Has Java compile AES-GCM before the first long input, which takes 40 ms. Java would do so after some thousand calls, however long each
  * one is, and until then the cipher uses no instructions for AES: a full frame takes 4 ms instead of 0.1.
@@ -29,7 +30,10 @@ public final class GcmWarmUp {
             return;
         }
         Cipher unused = Cipher.getInstance("AES/GCM/NoPadding");
-        unused.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(new byte[2 * BLOCK_BYTES], "AES"), new GCMParameterSpec(8 * BLOCK_BYTES, new byte[BLOCK_BYTES]));
+        unused.init(
+                Cipher.ENCRYPT_MODE,
+                new SecretKeySpec(new byte[2 * BLOCK_BYTES], "AES"),
+                new GCMParameterSpec(8 * BLOCK_BYTES, new byte[BLOCK_BYTES]));
         byte[] block = new byte[BLOCK_BYTES];
         for (int i = 0; i < CALLS_UNTIL_COMPILED; i++) {
             unused.update(block, 0, block.length, block);

@@ -1,8 +1,8 @@
 package io.unibus.client.internal.job.history;
 
-import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.job.HandlerRun;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;

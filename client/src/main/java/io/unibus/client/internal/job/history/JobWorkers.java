@@ -1,13 +1,12 @@
 package io.unibus.client.internal.job.history;
 
-import io.unibus.client.internal.queue.record.QueueContent;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.client.call.CallPart;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.job.history;
 
-import io.unibus.protocol.MalformedException;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
@@ -17,6 +16,7 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.message.JobRecord;
 import java.io.IOException;
 import java.time.Duration;
@@ -201,7 +201,10 @@ public final class RoomJobs implements JobEngine {
     /** Refuses what the records of a history cannot express. */
     private static void refuseQueueOptions(JobRequest request) {
         if (request.content().size() > JobRequest.MAX_BYTES) {
-            throw new MalformedException("job", "a job has at most " + JobRequest.MAX_BYTES + " bytes in this room: use a queue, which stores larger ones as files");
+            throw new MalformedException(
+                    "job",
+                    "a job has at most " + JobRequest.MAX_BYTES
+                            + " bytes in this room: use a queue, which stores larger ones as files");
         }
         refuseIf(request.delay().isPresent() || request.at().isPresent(), "delayed jobs");
         refuseIf(request.priority() != 0, "priorities");

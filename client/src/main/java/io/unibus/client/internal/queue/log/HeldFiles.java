@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.log;
 import io.unibus.client.job.JobContent;
 import java.io.InputStream;
 import java.time.Duration;
+
 /** The stored files that live as long as a queue's ledger names them. Each method blocks, and can be interrupted. */
 public interface HeldFiles {
 

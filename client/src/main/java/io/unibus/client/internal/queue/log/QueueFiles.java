@@ -1,29 +1,30 @@
 package io.unibus.client.internal.queue.log;
 
-import io.unibus.client.internal.runtime.ClientLog;
-import io.unibus.client.internal.queue.record.QueueId;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import io.unibus.client.internal.queue.record.QueueOutput;
-import java.util.Set;
-import io.unibus.client.job.JobContent;
-import java.util.List;
-import java.time.Duration;
-import io.unibus.client.internal.queue.ledger.QueueLedger;
-import io.unibus.client.internal.queue.record.WriterId;
-import io.unibus.client.internal.queue.record.QueueBatch;
-import java.util.HashSet;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.job.JobRequest;
-import io.unibus.client.internal.queue.record.QueueRecord;
-import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
-import java.nio.ByteBuffer;
+import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueInput;
-import java.util.Optional;
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
 /** Keeps large contents in stored files, and follows which of those the ledger needs. Thread-safe. */
 public final class QueueFiles implements LedgerObserver {
 
@@ -90,7 +91,9 @@ public final class QueueFiles implements LedgerObserver {
             long position = frame.position();
             for (QueueRecord record : counted.map(QueueBatch::records).orElse(List.of())) {
                 String id = fileOf(record).map(QueueId::toString).orElse(null);
-                if (id != null && named.add(id) && counted.orElseThrow().writer().equals(self)) {
+                if (id != null
+                        && named.add(id)
+                        && counted.orElseThrow().writer().equals(self)) {
                     notify(() -> host.files().attach(id, position));
                 }
             }

@@ -1,9 +1,6 @@
 package io.unibus.client.internal.queue.log;
 
-import io.unibus.client.CallException;
-import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
-import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.Optional;
 
@@ -14,7 +11,8 @@ public record QueueLog(
         QueueReader reader,
         QueueWriter writer,
         FrameCache records,
-        EndedJobs ended, QueueFiles files,
+        EndedJobs ended,
+        QueueFiles files,
         QueueMembers members) {
     /** Returns the options and the content of a job, if the record is the one that the ledger describes. */
     public static Optional<QueueRecord.Submit> submissionOf(LedgerJob job, FrameCache.SignedRecord signed) {

@@ -9,7 +9,6 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.job.JobFailureException;
 import java.time.Duration;
@@ -249,10 +248,7 @@ final class QueueAttempt {
             isRunning = false;
             limitAt = LeaseClock.NEVER;
             if (end.orElse(null) instanceof HandlerRun.Replied replied) {
-                decide(new QueueRecord.Done(
-                        job.id(),
-                        token,
-                        replied.result()));
+                decide(new QueueRecord.Done(job.id(), token, replied.result()));
             } else if (end.orElse(null) instanceof HandlerRun.Threw threw) {
                 decide(failure(threw.code(), threw.text(), delayAfter(threw)));
             }

@@ -1,6 +1,5 @@
 package io.unibus.client.internal.queue.worker;
 
-import io.unibus.client.job.JobContent;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.OutcomeUnknownException;
@@ -19,6 +18,7 @@ import io.unibus.client.internal.queue.record.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobSleepException;
 import io.unibus.protocol.Endpoint;
@@ -193,7 +193,8 @@ final class QueuedJob implements IncomingJob {
     }
 
     private CallPart partOf(QueueContent value) {
-        return new CallPart(value.type(), log.files().contentOf(value, JobWaits.FOR_EVER).bytes());
+        return new CallPart(
+                value.type(), log.files().contentOf(value, JobWaits.FOR_EVER).bytes());
     }
 
     /** Returns the stored steps. While the ledger begins anew it waits, since an older state would have a step run twice. */
