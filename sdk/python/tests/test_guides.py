@@ -105,7 +105,7 @@ class GuidesTest(BusTest):
             self.assertEqual((await guide.variables["job"].result()).text, "charged")
             with self.fails("bad-order"):
                 await (await room.submit("charge", "17")).result()
-        self.assertEqual(await guide.run(".retry()"), "1 bad-order This is no order number.")
+        self.assertEqual(await guide.run(".retry()"), "1 bad-order This is not an order number.")
 
     @asynchronous
     async def test_schedules(self) -> None:

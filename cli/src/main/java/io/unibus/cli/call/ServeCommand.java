@@ -30,12 +30,14 @@ import picocli.CommandLine.Parameters;
         description = {
             "Offer a command, or an HTTP server, as a service in an encrypted room, until Ctrl-C.",
             "",
-            "Each call starts COMMAND without a shell: the body is its input, its output streams back, and an exit"
-                    + " code other than 0 is a failure. CALLER_ENDPOINT and CALLER_NAME tell who calls. When the"
-                    + " call ends, so do all processes that it has started.",
+            "Each call starts COMMAND without a shell. The request is its standard input, and its"
+                    + " standard output streams back to the caller. If its exit code is not 0, the call fails."
+                    + " The environment variables CALLER_ENDPOINT (a public key) and CALLER_NAME identify the"
+                    + " caller. When the call is over, all its remaining processes are stopped.",
             "",
-            "In a queue, a job whose command fails is retried. The command can use `unibus job step`, `sleep`,"
-                    + " `progress` and `fail`. Jobs that still run after --grace are handed back at no cost of an attempt."
+            "With --jobs, COMMAND runs once for each attempt at a job. A queue retries the job if the"
+                    + " command fails. The command can use `unibus job step`, `sleep`, `progress` and `fail`."
+                    + " Jobs that still run after --grace return to the queue without using up an attempt."
         },
         footer = {
             "",
@@ -66,20 +68,21 @@ public final class ServeCommand extends BusRoomCommand {
             names = "--http",
             paramLabel = "URL",
             converter = HttpTargetConverter.class,
-            description = "Post each body to this URL, instead of starting a command.")
+            description = "Send each call or job to this URL as an HTTP request, instead of starting a command.")
     private @Nullable HttpTarget http;
 
     @Option(
             names = "--concurrency",
             paramLabel = "N",
             converter = ArgumentConverters.ToCount.class,
-            description = "Handle this many at once. Default: 4.")
+            description = "Handle this many calls or jobs at once. Default: 4.")
     private long concurrency = 4;
 
     @Option(
             names = "--allow",
             paramLabel = "MEMBER",
-            description = "Serve only this member, by endpoint or signed name; repeatable. Default: all.")
+            description = "Serve only this member, specified by public key or signed name. Can be repeated."
+                    + " Default: all members.")
     private List<String> allowed = List.of();
 
     @Option(names = "--jobs", description = "Work on the jobs of `unibus job submit`, instead of calls.")
@@ -93,7 +96,10 @@ public final class ServeCommand extends BusRoomCommand {
                     "With --jobs in a queue: start at most this many jobs over all workers, like 10/s or 500/15m.")
     private @Nullable StartRate rateLimit;
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
+    @Option(
+            names = "--description",
+            paramLabel = "TEXT",
+            description = "A description that members see in `unibus who`.")
     private String description = "";
 
     @Option(

@@ -50,7 +50,7 @@ abstract class AttemptCommand extends BaseCommand {
 
     @Command(
             name = "progress",
-            description = "Inside a job: report how far it is.",
+            description = "Inside a job: report its progress.",
             footer = {"", "Examples:", "  unibus job progress page 3 of 12"})
     static final class Progress extends AttemptCommand {
         @Parameters(
@@ -70,8 +70,9 @@ abstract class AttemptCommand extends BaseCommand {
             description = {
                 "Inside a job: free the worker for a time.",
                 "",
-                "This ends your script at no cost of an attempt. After that time the script runs again from its beginning, and this"
-                        + " command returns at once. So put the work before it into `unibus job step`."
+                "This stops your script without using up an attempt. After that time the script runs"
+                        + " again from its beginning, and this command returns at once. So put the work before it"
+                        + " into `unibus job step`."
             },
             footer = {"", "Examples:", "  unibus job sleep cool-off 1h"})
     static final class Sleep extends AttemptCommand {
@@ -99,7 +100,7 @@ abstract class AttemptCommand extends BaseCommand {
             description = {
                 "Inside a job: fail it permanently, or say when to try again.",
                 "",
-                "This ends your script. For a retry after the usual backoff, just exit with a code other than 0."
+                "This stops your script. For a retry after the usual backoff, just exit with a code other" + " than 0."
             },
             footer = {
                 "",
@@ -118,7 +119,8 @@ abstract class AttemptCommand extends BaseCommand {
                 names = "--retry-after",
                 paramLabel = "TIME",
                 converter = TimeConverters.ToDuration.class,
-                description = "Fail only this attempt. If the job has another, start it after this long.")
+                description = "Fail only this attempt. If the job has attempts left, start the next attempt after this"
+                        + " long.")
         private @Nullable Duration retryAfter;
 
         @Override

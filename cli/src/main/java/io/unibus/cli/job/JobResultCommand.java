@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Wait for a job, and print its result.",
             "",
-            "The exit code is 1 if the job has failed or was cancelled. Ctrl-C ends only the wait."
+            "The exit code is 1 if the job has failed or was cancelled. Ctrl-C stops only the wait."
         },
         footer = {"", "Examples:", "  unibus job result queue 3fa9c1 --timeout 10m > page.txt"})
 final class JobResultCommand extends JobRoomCommand {

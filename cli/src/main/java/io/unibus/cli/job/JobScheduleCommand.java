@@ -20,10 +20,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         description = {
-            "Store a schedule that makes a job at each tick. It replaces a schedule with the same name.",
+            "Store a schedule that creates a job at each time that --cron selects. It replaces a"
+                    + " schedule with the same name.",
             "",
-            "The body is TEXT, or else standard input unless that is a terminal. Ticks that pass while no worker of the service"
-                    + " runs make one job together."
+            "The body is TEXT, or else standard input unless that is a terminal. If several of these"
+                    + " times pass while no worker is running, only one job is created for them."
         },
         footer = {
             "",

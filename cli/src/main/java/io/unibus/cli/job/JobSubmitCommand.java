@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Store a job, and print its id. No worker needs to be present.",
             "",
-            "The body is TEXT, or else standard input. More than 896 KiB need a queue. Each member of the room can read it."
-                    + " If the queue is full, the exit code is 75."
+            "The body is TEXT, or else standard input. Each member of the room can read it. Only a"
+                    + " queue accepts a body of more than 896 KiB. If the queue is full, the exit code is 75."
         },
         footer = {
             "",

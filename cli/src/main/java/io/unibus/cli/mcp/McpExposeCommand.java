@@ -30,8 +30,10 @@ import picocli.CommandLine.Parameters;
         description = {
             "Offer an MCP server to the members of an encrypted room, until Ctrl-C.",
             "",
-            "Each client gets a process of its own, started without a shell, which ends with all that it has started"
-                    + " when the client goes. Its standard error appears here."
+            "Members use the server with `unibus mcp connect`. COMMAND is started once for each"
+                    + " client, without a shell. When the client exits, that process and its children are"
+                    + " stopped. The standard error of the server appears in this log. The server runs with your"
+                    + " permissions, and each allowed member can use all its tools."
         },
         footer = {
             "",
@@ -69,16 +71,20 @@ final class McpExposeCommand extends BusRoomCommand {
     @Option(
             names = "--allow",
             paramLabel = "MEMBER",
-            description = "Serve only this member, by endpoint or signed name; repeatable. Default: all.")
+            description = "Serve only this member, specified by public key or signed name. Can be repeated."
+                    + " Default: all members.")
     private List<String> allowed = List.of();
 
     @Option(
             names = "--pass-roots",
-            description = "Pass each client's roots to the server. A file server then lets the client choose any folder"
-                    + " of this machine. Default: the server gets no roots.")
+            description = "Pass each client's roots (its open folders) to the server. A file server then lets the"
+                    + " client choose any folder of this machine. Default: the server gets no roots.")
     private boolean passesRoots;
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
+    @Option(
+            names = "--description",
+            paramLabel = "TEXT",
+            description = "A description that members see in `unibus who`.")
     private String description = "";
 
     @Override

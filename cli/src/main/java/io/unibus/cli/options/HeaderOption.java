@@ -12,7 +12,7 @@ public final class HeaderOption {
     @Option(
             names = {"-H", "--header"},
             paramLabel = "NAME:VALUE",
-            description = "A header, such as traceparent; repeatable.")
+            description = "A header to send, such as traceparent. Can be repeated.")
     private List<String> headers = List.of();
 
     @Spec(Spec.Target.MIXEE)

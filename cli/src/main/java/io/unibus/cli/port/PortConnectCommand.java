@@ -37,7 +37,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Listen on this machine for a server that a member of an encrypted room exposes, until Ctrl-C.",
             "",
-            "It remembers which members first offered NAME, and takes others only with --from. All connections go to one instance while that lives.",
+            "To prevent impersonation, the command remembers who offered NAME when you first used it,"
+                    + " and connects only to those members. Without --balance, all connections go to the same"
+                    + " instance for as long as it runs.",
             "",
             "An HTTP port refuses a foreign Host or Origin, and --token-file keeps other local users out.",
             "",
@@ -65,8 +67,8 @@ final class PortConnectCommand extends BusRoomCommand {
     @Option(
             names = "--from",
             paramLabel = "MEMBER",
-            description =
-                    "Take the server only from this member, by endpoint or signed name; repeatable. Default: those that offered it first.")
+            description = "Use only the server of this member, specified by public key or signed name. Can be"
+                    + " repeated. Default: the members that offered it first.")
     private List<String> workers = List.of();
 
     @Option(

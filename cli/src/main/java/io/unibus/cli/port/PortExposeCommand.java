@@ -31,7 +31,8 @@ import picocli.CommandLine.Parameters;
         description = {
             "Offer a server to the members of an encrypted room, until Ctrl-C.",
             "",
-            "Members reach TARGET and nothing else. The server sees them as clients on this machine, so it should not trust a client for its address.",
+            "Members reach TARGET and nothing else. The server sees them as clients on this machine,"
+                    + " so it should not trust a client because of its address.",
             "",
             "With a URL as TARGET, the server gets the headers Caller-Endpoint and Caller-Name, and callers reach only the path of that URL and those below it."
         },
@@ -54,7 +55,8 @@ final class PortExposeCommand extends BusRoomCommand {
     @Option(
             names = "--allow",
             paramLabel = "MEMBER",
-            description = "Serve only this member, by endpoint or signed name; repeatable. Default: all.")
+            description = "Serve only this member, specified by public key or signed name. Can be repeated."
+                    + " Default: all members.")
     private List<String> allowed = List.of();
 
     @Option(
@@ -66,7 +68,10 @@ final class PortExposeCommand extends BusRoomCommand {
                             + PortService.MOST_CONNECTIONS + ".")
     private long concurrency = PortService.MOST_CONNECTIONS;
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "Shown by `unibus who`.")
+    @Option(
+            names = "--description",
+            paramLabel = "TEXT",
+            description = "A description that members see in `unibus who`.")
     private String description = "";
 
     @Option(

@@ -53,7 +53,7 @@ public final class CheckCommand extends BaseCommand implements Callable<Integer>
             names = "--timeout",
             paramLabel = "TIME",
             converter = ArgumentConverters.ToTimeout.class,
-            description = "How long to wait for the answer. Default: 8s.")
+            description = "How long to wait for the response. Default: 8s.")
     private Duration timeout = Duration.ofSeconds(8); // below the 10 s after which NRPE gives up
 
     @Override

@@ -17,9 +17,9 @@ import picocli.CommandLine.Option;
 /** {@code unibus ca}: prints the certificate that clients of {@code --tls auto} trust. */
 @Command(
         name = "ca",
-        description = "Print the certificate of the authority that signs the certificates of all nodes with --tls auto."
-                + " Clients trust it with --ca. It is derived from the cluster's key, but is not secret."
-                + " Its SHA-256 fingerprint is printed on standard error.",
+        description = "Print the certificate of the CA that signs the certificates of all nodes with --tls"
+                + " auto. Clients trust it with --ca. It is derived from the cluster's key, but is not"
+                + " secret. Its SHA-256 fingerprint is printed on standard error.",
         footer = {
             "",
             "Examples:",

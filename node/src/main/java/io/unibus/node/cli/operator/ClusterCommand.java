@@ -22,7 +22,7 @@ public final class ClusterCommand extends BaseCommand {
     @Command(
             name = "remove",
             description = {
-                "Remove a node whose host or disk is gone for good. For admins.",
+                "Remove a node whose host or disk is permanently lost. For admins.",
                 "",
                 "Its copies of records and histories are replaced as soon as there is a node that has none yet: start a new"
                         + " node under a new name, before or after. A running node is not removed.",

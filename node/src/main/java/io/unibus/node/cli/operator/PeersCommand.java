@@ -43,7 +43,7 @@ public final class PeersCommand extends BaseCommand implements Callable<Integer>
     @Mixin
     private final TableWidth width = new TableWidth();
 
-    @Option(names = "--json", description = "Print the node's answer, which is JSON.")
+    @Option(names = "--json", description = "Print the node's response, which is JSON.")
     private boolean json;
 
     @Override

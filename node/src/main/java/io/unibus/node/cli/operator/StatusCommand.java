@@ -53,7 +53,7 @@ public final class StatusCommand extends BaseCommand implements Callable<Integer
     @Mixin
     private final TableWidth width = new TableWidth();
 
-    @Option(names = "--json", description = "Print the node's answer unchanged.")
+    @Option(names = "--json", description = "Print the node's response unchanged.")
     private boolean json;
 
     @Override

@@ -189,8 +189,8 @@ public final class UserCommand extends BaseCommand {
 
     @Command(
             name = "revoke",
-            description = "Revoke a user, for ever, and list its rooms with the number of owners that each has left."
-                    + " Run it again to list them anew.",
+            description = "Revoke a user permanently, and list its rooms with the number of owners that each has"
+                    + " left. Run it again to see the current list.",
             footer = {"", "Examples:", "  unibus user revoke alice", "  unibus user revoke U..."})
     static final class Revoke extends OnUser {
         @Override
