@@ -21,6 +21,8 @@ enum BenchmarkPart {
     PORTS,
     HISTORY,
     GATEWAY,
+    FILES,
+    FILE_MEMORY,
     JOB_RATES,
     JOB_BACKLOG,
     JOB_SIZE,
@@ -56,6 +58,8 @@ enum BenchmarkPart {
             case WEBSOCKET -> new WebSocketBenchmark(run).run();
             case PORTS -> new PortBenchmark(run).run();
             case HISTORY -> new HistoryBenchmark(run).run();
+            case FILES -> new FileBenchmark(run).run();
+            case FILE_MEMORY -> new FileMemoryBenchmark(run).run();
             case GATEWAY -> new GatewayBenchmark(run).run();
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();

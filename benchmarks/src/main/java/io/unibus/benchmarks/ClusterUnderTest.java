@@ -71,6 +71,11 @@ final class ClusterUnderTest implements RunningBus {
         return ControlLogin.connect(network + "." + node + ":4222", key());
     }
 
+    /** Returns a connection to the account of histories and files at the first node, which the caller closes. */
+    Connection connectToHistories() throws Exception {
+        return ControlLogin.connect(network + ".1:4222", key(), "HISTORY");
+    }
+
     private Path key() {
         return directory.resolve("cluster.key");
     }

@@ -6,12 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Measures the memory of the node that runs in a data directory. */
 record NodeMemory(Path data) {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
+    private static final Pattern PEAK = Pattern.compile("(?m)^VmHWM:\\s+(\\d+) kB");
     private static final Pattern RSS = Pattern.compile("(?m)^VmRSS:\\s+(\\d+) kB");
 
     /** Returns the resident memory of the Java process and of its child, by name, in MiB. */
@@ -48,6 +50,27 @@ record NodeMemory(Path data) {
             throw new IOException("process " + pid + " has no resident memory");
         }
         return Double.parseDouble(resident.group(1)) / 1024;
+    }
+
+    /** Returns the highest resident memory that the Java process and its child have had, by name, in MiB. */
+    Map<String, Double> peakMemory() throws IOException {
+        return Map.of(
+                "Java",
+                peakOf(pid("pid")).orElseThrow(),
+                "nats-server",
+                peakOf(pid("child_pid")).orElseThrow());
+    }
+
+    /** Returns the highest resident memory that any process has had; empty if it has ended. */
+    static Optional<Double> peakOf(long pid) {
+        try {
+            return PEAK.matcher(Files.readString(Path.of("/proc", Long.toString(pid), "status")))
+                    .results()
+                    .findFirst()
+                    .map(peak -> Double.parseDouble(peak.group(1)) / 1024);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     private long pid(String field) throws IOException {
