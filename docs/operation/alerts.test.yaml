@@ -64,3 +64,17 @@ tests:
             exp_annotations:
               summary: "2 histories have a replica that is missing or behind"
               description: "`unibus status` names the node, and `unibus room list --all` the rooms."
+  - name: files that stay near their limit
+    interval: 1m
+    input_series:
+      - { series: 'unibus_file_reserved_bytes{job="unibus", instance="a"}', values: "0 95 95 80 95x15" }
+      - { series: 'unibus_file_limit_bytes{job="unibus", instance="a"}', values: "100x20" }
+    alert_rule_test:
+      - { eval_time: 12m, alertname: UnibusFilesNearlyFull, exp_alerts: [] }
+      - eval_time: 15m
+        alertname: UnibusFilesNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, job: unibus }
+            exp_annotations:
+              summary: "Stored files take 95% of their limit"
+              description: "At the limit, new files and large jobs are refused. Delete files, or raise `--file-max-bytes`."

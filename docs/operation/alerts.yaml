@@ -43,6 +43,13 @@ groups:
         annotations:
           summary: "{{ $value }} histories have a replica that is missing or behind"
           description: "`unibus status` names the node, and `unibus room list --all` the rooms."
+      - alert: UnibusFilesNearlyFull
+        expr: max by (job) (unibus_file_reserved_bytes / unibus_file_limit_bytes) > 0.9
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Stored files take {{ $value | humanizePercentage }} of their limit"
+          description: "At the limit, new files and large jobs are refused. Delete files, or raise `--file-max-bytes`."
       - alert: UnibusServerRestarts
         expr: increase(unibus_nats_restarts[15m]) > 2
         labels: { severity: warning }

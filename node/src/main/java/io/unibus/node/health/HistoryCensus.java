@@ -75,6 +75,10 @@ public final class HistoryCensus implements AutoCloseable {
         task.start();
     }
 
+    public long fileMaxBytes() {
+        return fileMaxBytes;
+    }
+
     /** Returns the last result without waiting; empty before the first. */
     public Optional<Histories> latest() {
         return latest;

@@ -48,27 +48,21 @@ public final class UsageMetrics {
     }
 
     private void registerFiles() {
-        fileGauge("unibus_files", "Complete stored files.", files ->
+        fileGauge("unibus_files", "Complete stored files.", 0, files ->
                 (double) files.usage().complete());
-        fileGauge("unibus_file_bytes", "Size of one replica of all files.", files -> (double) files.bytes());
-        fileGauge("unibus_file_reserved_bytes", "What files and uploads take of their limit.", files ->
+        fileGauge("unibus_file_bytes", "Size of one replica of all files.", 0, files -> (double) files.bytes());
+        fileGauge("unibus_file_reserved_bytes", "What files and uploads take of their limit.", 0, files ->
                 (double) files.usage().bytes());
-        fileGauge("unibus_file_limit_bytes", "The limit of all files.", files -> (double) files.maxBytes());
+        gauge("unibus_file_limit_bytes", "The limit of all files.", all -> (double) census.fileMaxBytes());
         fileGauge(
                 "unibus_file_replicas_current",
                 "1 if the files have all replicas, and all are current.",
+                1,
                 files -> files.worst().isWhole() ? 1 : 0);
     }
 
-    /** Registers a gauge that is missing until the first file. */
-    private void fileGauge(String name, String help, ToDoubleFunction<FileState> value) {
-        GaugeWithCallback.builder()
-                .name(name)
-                .help(help)
-                .callback(gauge -> census.latest()
-                        .flatMap(Histories::files)
-                        .ifPresent(files -> gauge.call(value.applyAsDouble(files))))
-                .register(registry);
+    private void fileGauge(String name, String help, double beforeFirstFile, ToDoubleFunction<FileState> value) {
+        gauge(name, help, all -> all.files().map(value::applyAsDouble).orElse(beforeFirstFile));
     }
 
     private void gauge(String name, String help, ToDoubleFunction<Histories> value) {

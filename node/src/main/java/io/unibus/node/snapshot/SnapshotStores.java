@@ -2,6 +2,7 @@ package io.unibus.node.snapshot;
 
 import io.nats.client.Connection;
 import io.unibus.bootstrap.ClusterBuckets;
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.HostUser;
@@ -89,7 +90,7 @@ public final class SnapshotStores {
             Connection connection, SnapshotSource source, ProgressListener progress, Runnable first) {
         requireBuckets(connection).requireWritable();
         if (source.hasQueues()) {
-            QueueSupport.require(connection);
+            RecordSupport.require(connection, RecordKind.QUEUES);
         }
         try (KvSnapshotTarget buckets = ofCluster(connection)) {
             return buckets.importFrom(source, progress, first);

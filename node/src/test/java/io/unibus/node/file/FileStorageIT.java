@@ -7,14 +7,21 @@ import static io.unibus.node.file.TestFiles.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.Rooms;
+import io.unibus.client.UnibusClient;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobRequest;
 import io.unibus.embeddednats.StoreSize;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.history.queue.TestQueue;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.JetStreamHistory;
+import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.history.stream.QueueStream.Freshness;
 import io.unibus.node.history.stream.StreamNames;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.storage.NodeStore;
@@ -22,7 +29,9 @@ import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.internal.file.ChunkRange;
+import io.unibus.protocol.internal.file.FileId;
 import io.unibus.protocol.internal.file.FilePage;
 import io.unibus.protocol.internal.file.FileReservation;
 import io.unibus.protocol.internal.file.FileStatus;
@@ -39,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -272,6 +282,58 @@ final class FileStorageIT {
         assertRefused("file-not-found", () -> alice.attach(4, 3));
         sweepAfter(Duration.ofDays(400));
         IntStream.rangeClosed(1, 3).forEach(bob::assertWhole);
+    }
+
+    @Test
+    void realQueueFreesTheFileOfAForgottenJobAndKeepsTheOthers() {
+        try (UnibusClient client =
+                UnibusClient.builder(node.http()).identity(ALICE).stateless().connect()) {
+            BusRoom room = client.room(alice.room());
+            byte[] content = TestQueue.bytes(1, JobRequest.MAX_BYTES + 1);
+            List<JobHandle> jobs = room.jobs()
+                    .submitAll(Stream.of("fail", "fail", "wait")
+                            .map(service -> JobRequest.to(service)
+                                    .bytes(MessageType.BYTES, content)
+                                    .attempts(1))
+                            .toList());
+            List<String> files = jobs.stream()
+                    .map(job -> job.request().orElseThrow().content().fileId().orElseThrow())
+                    .toList();
+            room.jobs().work("fail", job -> {
+                throw new CallException("refused", "on purpose");
+            });
+            jobs.subList(0, 2)
+                    .forEach(job -> assertThatThrownBy(() -> job.await(TestQueue.LIMIT))
+                            .hasFieldOrPropertyWithValue("code", "refused"));
+            assertThat(jobs.get(0).forget()).isTrue();
+            files.forEach(id -> TestQueue.await(
+                    "the file is attached",
+                    () -> storage.find(new FileKey(room.id(), new FileId(id)), Freshness.CONFIRMED)
+                                    .orElseThrow()
+                                    .attached()
+                            > 0));
+
+            causeCheckpoint(room);
+            sweepAfter(Duration.ZERO);
+            sweepAfter(Duration.ofDays(400));
+
+            assertRefused("file-not-found", () -> room.files().find(files.get(0)));
+            jobs.subList(1, 3)
+                    .forEach(job -> assertThat(
+                                    job.request().orElseThrow().content().bytes())
+                            .isEqualTo(content));
+        }
+    }
+
+    private static void causeCheckpoint(BusRoom room) {
+        QueueStream stream = storage.queue(room.id());
+        long head = stream.log().range().last();
+        TestQueue.await("there is a newer checkpoint", () -> {
+            room.jobs()
+                    .submit(JobRequest.to("filler").bytes(MessageType.BYTES, new byte[32 << 10]))
+                    .cancel();
+            return stream.catalog().newest() > head;
+        });
     }
 
     @Test

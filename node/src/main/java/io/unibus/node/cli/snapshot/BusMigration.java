@@ -1,5 +1,6 @@
 package io.unibus.node.cli.snapshot;
 
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.bus.ControlAccount;
@@ -12,7 +13,7 @@ import io.unibus.node.history.HistoryImport;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.HistorySnapshot;
-import io.unibus.node.snapshot.QueueSupport;
+import io.unibus.node.snapshot.RecordSupport;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
@@ -42,7 +43,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     private Optional<HistoryAccount> target = Optional.empty();
     private Optional<Imports> copying = Optional.empty();
     private MessageReport report = MessageReport.NONE;
-    private boolean supportsQueues;
+    private boolean isSupported;
 
     private record Imports(HistoryImport histories, FileImport files) {}
 
@@ -85,14 +86,14 @@ final class BusMigration implements MessageMigration, AutoCloseable {
 
     @Override
     public void check(SnapshotSource rooms) {
-        requireQueueSupport(rooms);
+        requireSupport(rooms);
         requireNoMessageIsLost(rooms);
         transfer(rooms, /* isDryRun= */ true);
     }
 
     @Override
     public void copy(SnapshotSource rooms) {
-        requireQueueSupport(rooms);
+        requireSupport(rooms);
         requireNoMessageIsLost(rooms);
         if (!leavesHistories) {
             transfer(rooms, /* isDryRun= */ false);
@@ -100,10 +101,15 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     }
 
     /** Checks the nodes only once, so that the check does not lengthen the pause of the peers. */
-    private void requireQueueSupport(SnapshotSource rooms) {
-        if (!supportsQueues && rooms.hasQueues()) {
-            QueueSupport.require(cluster.connection());
-            supportsQueues = true;
+    private void requireSupport(SnapshotSource rooms) {
+        boolean copiesFiles = !leavesHistories
+                && fileScope == FileScope.ALL
+                && StoreChoice.dataDirOf(database)
+                        .filter(HistoryAccount::hasFiles)
+                        .isPresent();
+        if (!isSupported && (copiesFiles || rooms.hasQueues())) {
+            RecordSupport.require(cluster.connection(), rooms.hasQueues() ? RecordKind.QUEUES : RecordKind.FILES);
+            isSupported = true;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.node.cli.snapshot;
 
+import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.CaOption;
 import io.unibus.cli.options.NodeAddress;
@@ -14,6 +15,7 @@ import io.unibus.node.history.HistoryImport;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.snapshot.HistoryAccount;
+import io.unibus.node.snapshot.RecordSupport;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.ProgressListener;
@@ -154,6 +156,15 @@ public final class StoreChoice {
                     progress,
                     () -> histories.ifPresent(work -> withCluster(account, work)));
         }
+    }
+
+    /** Requires that all running nodes support a kind of record, if the store is a cluster's. */
+    void requireSupport(RecordKind kind) {
+        logInToCluster().ifPresent(account -> {
+            try (account) {
+                RecordSupport.require(account.connection(), kind);
+            }
+        });
     }
 
     private void withDirectory(Consumer<HistoryImport.Target> work) {

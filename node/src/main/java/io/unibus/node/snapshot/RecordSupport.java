@@ -8,20 +8,20 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import java.util.List;
 
-/** Keeps commands from writing queues into a cluster whose nodes cannot read them. */
-public final class QueueSupport {
-    private QueueSupport() {}
+/** Keeps commands from writing queues or files into a cluster whose nodes cannot read them. */
+public final class RecordSupport {
+    private RecordSupport() {}
 
     /**
-     * Requires that all running nodes support queues. The check takes three seconds.
+     * Requires that all running nodes support a kind of record. The check takes three seconds.
      *
      * @param cluster a connection to the account of the buckets
      * @throws FatalException when a node does not
      */
-    public static void require(Connection cluster) {
+    public static void require(Connection cluster, RecordKind kind) {
         try {
             List<String> behind = HeartbeatExchange.overhear(cluster).stream()
-                    .filter(node -> node.recordLevel() < RecordKind.QUEUES.level())
+                    .filter(node -> node.recordLevel() < kind.level())
                     .map(Heartbeat::name)
                     .distinct()
                     .sorted()
@@ -29,7 +29,8 @@ public final class QueueSupport {
             if (!behind.isEmpty()) {
                 throw new FatalException(
                         ExitCode.CONFIGURATION,
-                        "the data has queues, which these nodes do not support: " + String.join(", ", behind)
+                        "the data has " + kind.name() + ", which these nodes do not support: "
+                                + String.join(", ", behind)
                                 + ". Nothing was written. To do: upgrade them, and run the same command again");
             }
         } catch (InterruptedException e) {
