@@ -3,12 +3,14 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.client.file.FileProgress;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
 import io.unibus.node.TestNode;
 import io.unibus.protocol.internal.file.FileReservation;
 import java.io.ByteArrayInputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HexFormat;
@@ -171,6 +174,36 @@ final class EvilFilesIT {
         assertCode(() -> bob.delete(id), "file-sender-only");
         alice.remove(clientOfBob.endpoint());
         assertThatThrownBy(() -> bob.open(id)).isInstanceOf(ClientException.class);
+    }
+
+    @Test
+    void nameKeepsItsLettersInAnyLocale() {
+        Path saved = bob.download(put("Größe 1.pdf"), directory);
+        assertThat(saved.toUri().getPath()).endsWith("/Größe 1.pdf");
+        assertThat(bob.put(saved).name()).isEqualTo("Größe 1.pdf");
+    }
+
+    @Test
+    void uploadReportsItsHashingAndDeletesOnlyOldJournals() throws IOException {
+        var unused = stopUpload();
+        Files.createFile(directory.resolve("other"));
+        for (File file : directory.toFile().listFiles()) {
+            assertThat(file.setLastModified(0)).isTrue();
+        }
+        List<String> reports = new ArrayList<>();
+        alice.files().put(FileUpload.of("next", new byte[3]).journal(directory).progress(new FileProgress() {
+            @Override
+            public void hashed(long done, long total) {
+                reports.add("hashed " + done);
+            }
+
+            @Override
+            public void moved(long done, long total) {
+                reports.add("moved " + done);
+            }
+        }));
+        assertThat(reports).startsWith("hashed 3", "moved 3");
+        assertThat(directory.toFile().list()).containsExactly("other");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.Identity;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSleepException;
@@ -12,6 +13,9 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.MemberName;
 import io.unibus.protocol.frame.MessageType;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -29,8 +33,8 @@ public final class FakeJob implements IncomingJob {
     private static final int MOST_STEPS = 1_000;
     private static final int MOST_LENGTH = 256;
 
-    private final CallPart content;
-    private String id = UUID.randomUUID().toString().replace("-", "");
+    private final JobContent content;
+    private String id = randomId();
     private JobRequest options = JobRequest.to("test");
     private int attempt = 1;
     private Endpoint submitter = Identity.generate(new SecureRandom()).endpoint();
@@ -62,7 +66,18 @@ public final class FakeJob implements IncomingJob {
 
     /** Creates a job with content of any type. */
     public FakeJob(CallPart content) {
-        this.content = content;
+        this(JobContent.of(content.type(), content.bytes()));
+    }
+
+    /** Creates a job with content of any size. As in a queue, a large one has a file id, and may be too large for {@link #bytes}. */
+    public FakeJob(JobContent content) {
+        this.content = content.size() > JobRequest.MAX_BYTES
+                ? JobContent.stored(content.type(), content.size(), randomId(), content::stream)
+                : content;
+    }
+
+    private static String randomId() {
+        return UUID.randomUUID().toString().replace("-", "");
     }
 
     /** Sets the id, which is random by default. */
@@ -257,6 +272,11 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
+    public JobContent content() {
+        return content;
+    }
+
+    @Override
     public byte[] bytes() {
         return content.bytes();
     }
@@ -280,6 +300,16 @@ public final class FakeJob implements IncomingJob {
     @Override
     public void reply(MessageType type, byte[] bytes) {
         result = new CallPart(type, bytes.clone());
+    }
+
+    /** {@inheritDoc} This fake reads it at once, and keeps it in memory. */
+    @Override
+    public void replyWith(JobContent reply) {
+        try (InputStream in = reply.stream()) {
+            result = new CallPart(reply.type(), in.readAllBytes());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static CallPart limited(MessageType type, byte[] bytes) {

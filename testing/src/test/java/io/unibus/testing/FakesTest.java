@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.frame.MessageType;
+import java.io.InputStream;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +72,19 @@ final class FakesTest {
 
         assertThat(Thread.interrupted()).isFalse();
         assertThat(fake.run(job -> job.reply("again")).text()).isEqualTo("again");
+    }
+
+    @Test
+    void largeJobIsAFileThatOnlyAStreamCanRead() throws Exception {
+        FakeJob huge = new FakeJob(JobContent.of(MessageType.BYTES, 2L << 30, InputStream::nullInputStream));
+        assertThat(huge.content().fileId()).isPresent();
+        assertThatThrownBy(huge::bytes).hasFieldOrPropertyWithValue("code", "too-large");
+        assertThat(new FakeJob("small").content().fileId()).isEmpty();
+        assertThat(new FakeJob("x".repeat(17 << 20))
+                        .run(job -> job.replyWith(job.content()))
+                        .bytes()
+                        .length)
+                .isEqualTo(17 << 20);
     }
 
     @Test

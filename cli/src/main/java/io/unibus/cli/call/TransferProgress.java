@@ -23,6 +23,7 @@ public final class TransferProgress implements FileProgress, AutoCloseable {
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final CountDownLatch cleared = new CountDownLatch(1);
     private volatile boolean isStarted;
+    private volatile boolean isHashing;
 
     /** @param total the length of the body; 0 if unknown */
     void showOn(PrintWriter terminal, long total) {
@@ -34,7 +35,8 @@ public final class TransferProgress implements FileProgress, AutoCloseable {
                 terminal,
                 took -> String.format(
                         Locale.ROOT,
-                        "%.1f of %.1f MB, %d %%",
+                        "%s%.1f of %.1f MB, %d %%",
+                        isHashing ? "checking " : "",
                         sent.get() / MEGABYTE,
                         size / MEGABYTE,
                         100 * sent.get() / size));
@@ -42,6 +44,13 @@ public final class TransferProgress implements FileProgress, AutoCloseable {
 
     @Override
     public void moved(long done, long total) {
+        isHashing = false;
+        sent.set(done);
+    }
+
+    @Override
+    public void hashed(long done, long total) {
+        isHashing = true;
         sent.set(done);
     }
 
@@ -62,7 +71,7 @@ public final class TransferProgress implements FileProgress, AutoCloseable {
         long start = System.nanoTime();
         int width = 0;
         for (ExitWaits.await(stopped, INTERVAL); stopped.getCount() > 0; ExitWaits.await(stopped, INTERVAL)) {
-            if (sent.get() + received.get() >= MEGABYTE) {
+            if (width > 0 || sent.get() + received.get() >= MEGABYTE) {
                 String line = text.apply(Duration.ofNanos(System.nanoTime() - start));
                 width = Math.max(width, line.length());
                 terminal.print("\r" + line + " ".repeat(width - line.length()));

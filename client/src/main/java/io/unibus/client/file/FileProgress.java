@@ -7,4 +7,7 @@ public interface FileProgress {
 
     /** Reports bytes, including those of the transfer that was resumed. */
     void moved(long done, long total);
+
+    /** Reports the local bytes that are read before any is moved: the source of an upload, or the part that a download resumes. */
+    default void hashed(long done, long total) {}
 }

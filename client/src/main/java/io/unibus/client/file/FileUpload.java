@@ -60,7 +60,7 @@ public final class FileUpload {
      * @throws UncheckedIOException when it is no regular file
      */
     public static FileUpload of(Path file) {
-        return of(String.valueOf(file.getFileName()), LocalFiles.sizeOf(file), () -> LocalFiles.open(file));
+        return of(LocalFiles.nameOf(file), LocalFiles.sizeOf(file), () -> LocalFiles.open(file));
     }
 
     /** Returns the upload of an array, which is not copied. */
@@ -120,7 +120,10 @@ public final class FileUpload {
         return options.keep;
     }
 
-    /** Lets a later process resume this upload. The file's key stays in that directory until the upload is complete. */
+    /**
+     * Lets a later process resume this upload. The file's key stays in that directory until the upload is complete. If it is never
+     * resumed, the first upload after a week deletes the key.
+     */
     public FileUpload journal(Path directory) {
         return with(next -> next.journal = Optional.of(directory));
     }

@@ -21,7 +21,8 @@ public interface JobHandle {
     JobInfo info();
 
     /**
-     * Waits for the result.
+     * Waits for the result. The limit is for the end of the job. A result in a file is downloaded only when it is read, which
+     * fails after 30 seconds of failed requests.
      *
      * @throws CallException {@code deadline} when the limit has passed; {@code failed} or the handler's own code; {@code
      *     abandoned} when each attempt has lost its worker; {@code expired} when the room no longer has the result;

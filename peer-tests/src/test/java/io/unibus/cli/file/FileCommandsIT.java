@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands for files, and those for jobs with contents that become files. */
 @Tag("long")
-@Timeout(120)
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // no interrupt ends the read of a pipe
 final class FileCommandsIT {
 
     private final ServiceScene scene = new ServiceScene();
@@ -36,7 +36,7 @@ final class FileCommandsIT {
         String source = Files.writeString(directory.resolve("a.txt"), "text").toString();
         String id = scene.run("bob", "file put team --keep 2h", source).out().strip();
         assertThat(scene.run("alice", "file list team").out()).contains(id, "Bob", "a.txt");
-        assertThat(scene.run("alice", "file get team a.txt -o", directory.toString())
+        assertThat(scene.run("alice", "file get team a.txt", "-o", directory.toString())
                         .err())
                 .contains("is not replaced");
         assertThat(scene.start("alice", "file get team a.txt -o -").getInputStream())
@@ -62,7 +62,7 @@ final class FileCommandsIT {
         JobHandle broken = queue.jobs().submit(request.key("broken"));
         queue.files().delete(broken.request().orElseThrow().content().fileId().orElseThrow());
 
-        var unused = scene.start("bob", "serve large copy --jobs -- cat");
+        var unused = scene.start("bob", "serve large copy --jobs", "--", "cat");
         Process submit = scene.start("alice", "job submit large copy --wait");
         try (OutputStream input = submit.getOutputStream()) {
             input.write(content);

@@ -26,6 +26,7 @@ record ChunkIndex(byte[] hashes) {
                 }
                 digest.update(chunk, 0, length);
                 hashes.writeBytes(digest.digest());
+                upload.progress().hashed(upload.size() - left + length, upload.size());
             }
             if (in.read() >= 0) {
                 throw FileProblems.changed();

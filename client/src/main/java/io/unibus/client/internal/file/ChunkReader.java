@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /** Fetches the chunks of a file ahead of their use, and returns only what the sender has signed. Used by one thread. */
 final class ChunkReader {
@@ -38,11 +39,12 @@ final class ChunkReader {
     }
 
     /** Skips the first chunks as far as a copy has them, and returns their length. Call it before {@link #next}. */
-    long skipThoseOf(InputStream copy) throws IOException {
+    long skipThoseOf(InputStream copy, LongConsumer progress) throws IOException {
         long length = 0;
         while (requested < descriptor.contentChunks()
                 && index.matches(requested, copy.readNBytes(descriptor.lengthOf(requested)))) {
             length += descriptor.lengthOf(requested++);
+            progress.accept(length);
         }
         return length;
     }

@@ -70,8 +70,9 @@ public final class FileEngine implements RoomFiles, HeldFiles {
                 .orElse(Collections.min(
                         List.of(FileReservation.LONGEST_KEEP, Collections.max(List.of(DEFAULT_KEEP, history))))));
         return run(PATIENCE, transfer -> {
-            try (UploadJournal journal =
-                    UploadJournal.open(upload, room.epochs().room()).orElse(null)) {
+            try (UploadJournal journal = UploadJournal.open(
+                            upload, room.epochs().room(), room.runtime().instant())
+                    .orElse(null)) {
                 StoredFile file = new FileSender(room, seals, transfer, kept).send(Optional.ofNullable(journal));
                 announce(file);
                 if (journal != null) {

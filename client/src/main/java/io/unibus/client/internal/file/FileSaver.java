@@ -6,6 +6,7 @@ import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.state.DurableFiles;
+import io.unibus.client.internal.text.LocalFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
@@ -17,9 +18,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongConsumer;
 
 /** Downloads into a hidden file beside the target, which gets its name when it is complete. A later download resumes that file. */
 final class FileSaver {
@@ -28,14 +29,13 @@ final class FileSaver {
 
     static Path save(ChunkReader chunks, StoredFile file, Path target, FileProgress progress) throws IOException {
         boolean isNamedBySender = Files.isDirectory(target);
-        Path path = isNamedBySender ? target.resolve(file.safeName()) : target;
+        Path path = isNamedBySender ? LocalFiles.resolve(target, file.safeName()) : target;
         if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)
                 && (isNamedBySender || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS))) {
             throw new FileAlreadyExistsException(path.toString());
         }
         String key = file.id() + path.getFileName();
-        Path part = path.toAbsolutePath()
-                .getParent()
+        Path part = Objects.requireNonNull(path.toAbsolutePath().getParent())
                 .toRealPath()
                 .resolve(".unibus-" + QueueId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
         Optional<Set<PosixFilePermission>> mode = Files.exists(path) && DurableFiles.isPosix(path)
@@ -44,7 +44,7 @@ final class FileSaver {
         FileChannel channel = WorkFiles.lock(part, mode)
                 .orElseThrow(() -> new IOException("another download writes " + path + ": wait for it"));
         try (channel) {
-            fill(channel, chunks, done -> progress.moved(done, file.size()));
+            fill(channel, chunks, progress, file.size());
             if (isNamedBySender) {
                 moveUnlessTaken(part, path);
             } else {
@@ -70,13 +70,14 @@ final class FileSaver {
         Files.deleteIfExists(part);
     }
 
-    private static void fill(FileChannel channel, ChunkReader chunks, LongConsumer progress) throws IOException {
-        long kept = chunks.skipThoseOf(Channels.newInputStream(channel));
+    private static void fill(FileChannel channel, ChunkReader chunks, FileProgress progress, long size)
+            throws IOException {
+        long kept = chunks.skipThoseOf(Channels.newInputStream(channel), done -> progress.hashed(done, size));
         OutputStream out = Channels.newOutputStream(channel.truncate(kept).position(kept));
-        progress.accept(kept);
+        progress.moved(kept, size);
         for (Optional<byte[]> chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
             out.write(chunk.get());
-            progress.accept(channel.position());
+            progress.moved(channel.position(), size);
         }
         channel.force(true);
     }

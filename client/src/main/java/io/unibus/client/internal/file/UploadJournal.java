@@ -2,6 +2,7 @@ package io.unibus.client.internal.file;
 
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.internal.file.SealedDescriptor;
@@ -9,9 +10,13 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -19,6 +24,11 @@ import java.util.Optional;
  * whoever opened it.
  */
 final class UploadJournal implements AutoCloseable {
+
+    /** Well beyond the day after which a node gives up an idle upload. */
+    private static final Duration LIFETIME = Duration.ofDays(7);
+
+    private static final String SUFFIX = ".unibus-upload";
 
     private final Path file;
     private final FileChannel channel;
@@ -29,14 +39,30 @@ final class UploadJournal implements AutoCloseable {
     }
 
     /** Opens the journal of a name; empty if the upload wants none, or another upload of that name is running. */
-    static Optional<UploadJournal> open(FileUpload upload, RoomId room) throws IOException {
+    static Optional<UploadJournal> open(FileUpload upload, RoomId room, Instant now) throws IOException {
         if (upload.journal().isEmpty()) {
             return Optional.empty();
         }
-        Path file = Files.createDirectories(upload.journal().get())
-                .resolve(room + "." + QueueId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)));
+        Path directory = Files.createDirectories(upload.journal().get());
+        deleteBefore(now.minus(LIFETIME), directory);
+        Path file = directory.resolve(
+                room + "." + QueueId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)) + SUFFIX);
         return WorkFiles.lock(file, Optional.of(PosixFilePermissions.fromString("rw-------")))
                 .map(channel -> new UploadJournal(file, channel));
+    }
+
+    private static void deleteBefore(Instant time, Path directory) {
+        try (DirectoryStream<Path> journals = Files.newDirectoryStream(directory, "*" + SUFFIX)) {
+            for (Path journal : journals) {
+                if (Files.getLastModifiedTime(journal, LinkOption.NOFOLLOW_LINKS)
+                        .toInstant()
+                        .isBefore(time)) {
+                    Files.deleteIfExists(journal);
+                }
+            }
+        } catch (IOException e) {
+            ClientLog.debug("old journals are left to the next upload: {0}", e.getMessage());
+        }
     }
 
     Optional<FileDescriptor> read() {
