@@ -132,7 +132,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
         return run(PATIENCE, transfer -> resolve(transfer, nameOrId)).file();
     }
 
-    /** Never takes an id for a name, or a member could put a file in the place of a deleted one. */
+    /** Finds a file. An id is never taken for a name, or a member could put a file in the place of a deleted one. */
     private FileSeals.Opened resolve(FileTransfer transfer, String nameOrId) {
         if (ID_FORM.matcher(nameOrId).matches()) {
             FileId id = new FileId(nameOrId);
