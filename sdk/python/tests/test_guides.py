@@ -6,11 +6,13 @@ import functools
 import inspect
 import io
 import re
+import textwrap
 from datetime import datetime, timezone
 from typing import Any
 from unittest.mock import AsyncMock
 
 import unibus
+import unibus.sync
 from tests import ROOT
 from tests.harness import BusTest, asynchronous, next_line, program
 from unibus.testing import FakeJob
@@ -63,6 +65,7 @@ class GuidesTest(BusTest):
         guide = Guide("calls.md", room=room)
         async with program("-c", guide.example("def main").replace("team.chat", room.id)):
             self.assertEqual(await guide.run('request("greet"'), "Hello, Alice")
+            self.assertEqual(await guide.run("room.present"), "bob greet")
 
     @asynchronous
     async def test_streams_bursts_and_errors_of_calls(self) -> None:
@@ -70,13 +73,53 @@ class GuidesTest(BusTest):
         guide = Guide("calls.md", room=room, texts=["a", "b", "c"])
         async with room.serve("ask", await guide.handler("ask")):
             self.assertEqual(await guide.run('stream("ask"'), "You asked: Why?")
-        async with room.serve("echo", await guide.handler("echo")):
-            self.assertEqual(await guide.run('call("echo"'), "one\n['last']")
+        async with room.serve("session", unibus.IncomingCall.text):
+            await guide.run("instance=")
         async with room.serve("embed", unibus.IncomingCall.text, concurrency=1):
             await guide.run("asyncio.gather")
             self.assertEqual([reply.text for reply in guide.variables["replies"]], ["a", "b", "c"])
         async with room.serve("build-log", lambda _: Guide("calls.md").run("raise unibus.CallError")):
             self.assertEqual(await guide.run("except unibus.CallError"), "not-found yes")
+
+    @asynchronous
+    async def test_two_way_calls(self) -> None:
+        room, _ = await self.shared_room()
+        guide = Guide("two-way-calls.md", room=room)
+        async with room.serve("echo", await guide.handler("echo")):
+            self.assertEqual(await guide.run('call("echo"'), "one\n['last']")
+        async with room.serve("store", await guide.handler("store")):
+            self.assertEqual(await guide.run("half_close"), "['ready']\nthe report")
+
+    @asynchronous
+    async def test_blocking_programs(self) -> None:
+        room, _ = await self.shared_room()
+        queue, _ = await self.shared_room(queue=True)
+        guide = Guide("blocking-python.md")
+        code = guide.example("What broke") + guide.example("bus.run")
+        code = code.replace("team.chat", room.id).replace("team.jobs", queue.id)
+        async with room.serve("ask", unibus.IncomingCall.text), program("-uc", code) as process:
+            self.assertEqual(await next_line(process), "What broke the build?")
+            job = await queue.submit("count", json={"text": "a b"})
+            self.assertEqual((await job.result()).json(), {"words": 2})
+            self.assertEqual((await room.request("echo", "hi", wait=True)).text, "hi")
+
+    @asynchronous
+    async def test_blocking_handlers(self) -> None:
+        queue, _ = await self.shared_room(queue=True)
+        pages: list[int] = []
+        guide = Guide("blocking-python.md", queue=queue, render=pages.append)
+        guide.variables["count"] = await guide.handler("convert")
+        await guide.run("in_thread")
+        await (await queue.submit("count", json=[1, 2])).result()
+        self.assertEqual(pages, [1, 2])
+
+    @asynchronous
+    async def test_draining_worker(self) -> None:
+        queue, _ = await self.shared_room(queue=True)
+        main = textwrap.indent(Guide("workers.md").example("drain=").replace("team.jobs", queue.id), "    ")
+        code = f"import asyncio, unibus\nasync def report(job): return job.text\nasync def main():\n{main}\nasyncio.run(main())"
+        async with program("-c", code):
+            self.assertEqual((await (await queue.submit("report", "sales")).result()).text, "sales")
 
     @asynchronous
     async def test_jobs(self) -> None:

@@ -32,6 +32,7 @@ test('the guide to calls', async () => {
 
   assert.equal(await run('calls.md', "serve('greet'", { room }), 'Hello, Alice');
   assert.equal(await run('calls.md', "serve('ask'", { room }), 'You asked: Why? ');
+  assert.equal(await run('two-way-calls.md', "serve('echo'", { room }), 'onelast');
 });
 
 test('the guides to jobs', async () => {

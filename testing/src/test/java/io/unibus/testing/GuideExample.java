@@ -22,7 +22,9 @@ interface GuideExample {
 
             import io.unibus.client.*;
             import io.unibus.client.call.*;
+            import io.unibus.client.invitation.*;
             import io.unibus.client.job.*;
+            import io.unibus.client.join.*;
             import io.unibus.client.reading.*;
             import java.time.*;
             import java.util.*;
@@ -32,6 +34,8 @@ interface GuideExample {
             final class Example implements GuideExample {
                 java.io.PrintStream out;
                 JobQueue jobs;
+                Profile profile;
+                JobHandler report;
 
                 void book(RoomMessage message) { out.println("booked " + message.text()); }
                 boolean bankIsBusy() { return false; }

@@ -57,6 +57,14 @@ final class GuidesIT {
     void calls() throws Exception {
         run("calls.md", "serve(\"greet\"", "Hello, Alice\n");
         run("calls.md", "serve(\"ask\"", "You asked: Why?");
+        run("two-way-calls.md", "serve(\"echo\"", "one\nlast\n");
+    }
+
+    /** Only compiles the examples that run until a signal, or that write the user's default profile. */
+    @Test
+    void workersAndJoining() throws Exception {
+        GuideExample.compile("workers.md", "drainOnClose", directory);
+        GuideExample.compile("joining.md", "BusJoiner", directory);
     }
 
     @Test
