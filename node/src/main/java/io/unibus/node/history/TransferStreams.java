@@ -217,14 +217,19 @@ final class TransferStreams {
                     .map(record -> new SnapshotMessage(record.sequence(), record.time(), record.id(), record.data()));
         }
 
+        private HistoryPage readPage() {
+            try {
+                return reader.read(room, through, HistoryReader.MOST_RECORDS, record -> RecordVisibility.Verdict.SHOWN);
+            } catch (HistoryMissingException e) {
+                return new HistoryPage(HistoryRange.EMPTY, through, List.of());
+            }
+        }
+
         private void fetch() {
             long deadline = deadline();
             long before = through;
             while (true) {
-                HistoryPage read = explaining(
-                        failureOf(room),
-                        () -> reader.read(
-                                room, before, HistoryReader.MOST_RECORDS, record -> RecordVisibility.Verdict.SHOWN));
+                HistoryPage read = explaining(failureOf(room), this::readPage);
                 page.addAll(read.records());
                 through = read.through() == before && stateOfListed(room, true).isEmpty() ? last : read.through();
                 if (through > before) {

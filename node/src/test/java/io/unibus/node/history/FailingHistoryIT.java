@@ -137,6 +137,13 @@ final class FailingHistoryIT {
     }
 
     @Test
+    void aHistoryWithoutAStreamIsNotTakenForEmpty() {
+        JetStreamHistory streams = new JetStreamHistory(account, () -> HistorySubjects.ONE_WAY, System::nanoTime);
+        assertThatThrownBy(() -> streams.range(new RoomId("lost"), Duration.ofSeconds(20)))
+                .isInstanceOf(HistoryMissingException.class);
+    }
+
+    @Test
     void restoreThatBreaksOffLeavesNoStream() throws Exception {
         RoomId room = new RoomId("broken");
         HistoryImport copying = new HistoryImport(

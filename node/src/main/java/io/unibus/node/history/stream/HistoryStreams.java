@@ -91,9 +91,9 @@ public interface HistoryStreams {
     Map<String, Integer> replicas(Duration limit);
 
     /**
-     * Returns the range that the leader of a room's stream reports; {@link HistoryRange#EMPTY} when there is no stream
-     * yet.
+     * Returns the range that the leader of a room's stream reports.
      *
+     * @throws HistoryMissingException when there is no stream
      * @throws HistoryUnavailableException when the leader does not answer within the limit
      */
     HistoryRange range(RoomId room, Duration limit);

@@ -229,7 +229,7 @@ public final class JetStreamHistory implements HistoryStreams {
                 return new HistoryRange(state.getMsgCount() == 0 ? last + 1 : state.getFirstSequence(), last);
             } catch (JetStreamApiException e) {
                 if (e.getApiErrorCode() == STREAM_NOT_FOUND) {
-                    return HistoryRange.EMPTY;
+                    throw new HistoryMissingException(room);
                 }
                 throw e;
             }
