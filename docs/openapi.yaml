@@ -455,6 +455,9 @@ paths:
               required: true
               description: Sequence of the newest message at that time, according to the leader of the history; 0 if there was none yet.
               schema: { type: integer, format: int64 }
+            Unibus-Shared-History:
+              description: Present if the history shares a stream. It is `full` while the node drops new messages for lack of space.
+              schema: { type: string, enum: [open, full] }
             Unibus-Through-Sequence:
               description: Last sequence that this page covers. The page has all messages up to there that the caller may read.
               schema: { type: integer, format: int64 }
@@ -2398,7 +2401,7 @@ components:
         total_bytes: { type: integer, format: int64, minimum: 1 }
     StatusHistories:
       type: object
-      description: Gathered every 5 seconds, and a second later for each 100 histories.
+      description: Gathered every 5 seconds, and a second later for each 100 histories with their own stream.
       additionalProperties: false
       required: [as_of, count, whole, without_quorum, replicating, messages, bytes, max_bytes, not_whole]
       properties:
@@ -2406,13 +2409,24 @@ components:
         count: { type: integer, minimum: 0 }
         whole: { type: integer, minimum: 0, description: "Those with all their replicas, all current." }
         without_quorum: { type: integer, minimum: 0 }
-        replicating: { type: integer, minimum: 0, description: Those that a running node has yet to copy. All files count as one. }
+        replicating: { type: integer, minimum: 0, description: Those that a running node has yet to copy. All files count as one. So does a shared stream. }
         messages: { type: integer, format: int64, minimum: 0 }
         bytes: { type: integer, format: int64, minimum: 0, description: Of one replica of each. }
         max_bytes: { type: integer, format: int64, minimum: 0 }
+        shared:
+          type: object
+          x-api-level: 3
+          description: The histories that share streams, if there are such streams. The other fields include them.
+          additionalProperties: false
+          required: [count, streams, bytes, max_bytes]
+          properties:
+            count: { type: integer, minimum: 0 }
+            streams: { type: integer, minimum: 1 }
+            bytes: { type: integer, format: int64, minimum: 0 }
+            max_bytes: { type: integer, format: int64, minimum: 0, description: Their budget. }
         not_whole:
           type: array
-          description: The worst 10.
+          description: The worst 10. A shared stream is listed once, with its name `SHARED_<number>` as the room.
           items: { $ref: "#/components/schemas/StatusHistory" }
     FileId: { type: string, pattern: "^[0-9a-f]{32}$" }
     FileReservation:

@@ -50,6 +50,12 @@ groups:
         annotations:
           summary: "Stored files take {{ $value | humanizePercentage }} of their limit"
           description: "At the limit, new files and large jobs are refused. Delete files, or raise `--file-max-bytes`."
+      - alert: UnibusSharedHistoriesNearlyFull
+        expr: max by (job) (unibus_shared_history_bytes / unibus_shared_history_limit_bytes) >= 0.8
+        labels: { severity: warning }
+        annotations:
+          summary: "The shared histories take {{ $value | humanizePercentage }} of their budget"
+          description: "At 90 %, new rooms with history are refused. Delete rooms, or raise `--shared-history-max-bytes`."
       - alert: UnibusServerRestarts
         expr: increase(unibus_nats_restarts[15m]) > 2
         labels: { severity: warning }

@@ -4,6 +4,7 @@ import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.FileStorage;
 import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.HistoryStorage;
 import io.unibus.client.internal.http.HttpQueueStorage;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.client.internal.http.QueueStorage;
@@ -260,11 +261,12 @@ public final class ControlPlaneClient {
         HttpResponse<byte[]> answer = http.fetch(
                 "/rooms/" + room + "/history?after=" + after + "&limit=" + limit, "application/vnd.unibus.history");
         return HistoryPage.parse(
-                answer.body(),
-                after,
-                position(answer, "Unibus-Through-Sequence"),
-                position(answer, "Unibus-First-Sequence"),
-                position(answer, "Unibus-Last-Sequence"));
+                        answer.body(),
+                        after,
+                        position(answer, "Unibus-Through-Sequence"),
+                        position(answer, "Unibus-First-Sequence"),
+                        position(answer, "Unibus-Last-Sequence"))
+                .with(HistoryStorage.ofHeader(answer.headers().firstValue("Unibus-Shared-History")));
     }
 
     private static long position(HttpResponse<byte[]> answer, String header) {

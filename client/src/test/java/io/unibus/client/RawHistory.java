@@ -1,6 +1,7 @@
 package io.unibus.client;
 
 import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.HistoryStorage;
 import io.unibus.protocol.RoomId;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,5 +27,15 @@ public final class RawHistory {
             }
             after = page.through();
         }
+    }
+
+    /** Returns the number of positions from the first to the last. */
+    public static long positions(ControlPlaneClient node, RoomId room) {
+        HistoryPage page = node.history(room, 0, 1);
+        return page.last() - page.beginning();
+    }
+
+    public static boolean isShared(ControlPlaneClient node, RoomId room) {
+        return node.history(room, 0, 1).storage() != HistoryStorage.OWN_STREAM;
     }
 }

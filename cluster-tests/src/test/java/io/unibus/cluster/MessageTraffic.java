@@ -25,6 +25,7 @@ final class MessageTraffic implements PeerTraffic {
     private record Speaker(BusRoom room, Queue<String> said, Queue<String> heard) {}
 
     private final List<Speaker> speakers;
+    private List<String> storedIds = List.of();
 
     private MessageTraffic(List<Speaker> speakers) {
         this.speakers = speakers;
@@ -63,7 +64,11 @@ final class MessageTraffic implements PeerTraffic {
         try (MessageHistory history = latecomer.room(room).history(From.beginning())) {
             history.forEach(message -> stored.add(message.text()));
         }
-        assertThat(RawHistory.messageIds(latecomer.controlPlane(), room)).doesNotHaveDuplicates();
+        storedIds = RawHistory.messageIds(latecomer.controlPlane(), room);
+        assertThat(RawHistory.positions(latecomer.controlPlane(), room))
+                .as("the positions, which have no gap")
+                .isEqualTo(storedIds.size());
+        assertThat(storedIds).doesNotHaveDuplicates();
         for (Speaker speaker : speakers) {
             assertThat(stored.stream()
                             .filter(Set.copyOf(speaker.said())::contains)
@@ -79,5 +84,12 @@ final class MessageTraffic implements PeerTraffic {
                     .isEqualTo(stored);
         }
         return stored.size() + " messages";
+    }
+
+    @Override
+    public void judgeRestored(UnibusClient reader) {
+        assertThat(RawHistory.messageIds(
+                        reader.controlPlane(), speakers.get(0).room().id()))
+                .isEqualTo(storedIds);
     }
 }

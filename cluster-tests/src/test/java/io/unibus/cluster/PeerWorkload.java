@@ -1,5 +1,6 @@
 package io.unibus.cluster;
 
+import io.unibus.client.RawHistory;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
@@ -34,6 +35,9 @@ final class PeerWorkload implements AutoCloseable {
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(24), 256L << 20));
 
+    /** Is small enough to share a stream, which it does with {@code --history-streams 0}. */
+    private static final RoomPolicy SHARED = KEPT.withHistory(new HistoryPolicy(Duration.ofHours(24), 64L << 20));
+
     private final Cluster cluster;
     private final List<Identity> identities;
     private final List<UnibusClient> clients = new ArrayList<>();
@@ -60,11 +64,12 @@ final class PeerWorkload implements AutoCloseable {
             clients.add(client(node, clients.size()).onlyNatsPort().connect());
         }
         clients.add(client(cluster.node(1), clients.size()).onlyWebSocket().connect());
-        kinds.add(MessageTraffic.in(sharedRoom(KEPT)));
-        kinds.add(CallTraffic.in(sharedRoom(RoomPolicy.DEFAULT)));
-        kinds.add(JobTraffic.in(sharedRoom(KEPT)));
-        kinds.add(QueueTraffic.in(sharedRoom(QueueTraffic.POLICY)));
-        kinds.add(new FileTraffic(sharedRoom(RoomPolicy.DEFAULT)));
+        kinds.add(MessageTraffic.in(roomOfAll(KEPT)));
+        kinds.add(MessageTraffic.in(sharedRoomOfAll()));
+        kinds.add(CallTraffic.in(roomOfAll(RoomPolicy.DEFAULT)));
+        kinds.add(JobTraffic.in(roomOfAll(KEPT)));
+        kinds.add(QueueTraffic.in(roomOfAll(QueueTraffic.POLICY)));
+        kinds.add(new FileTraffic(roomOfAll(RoomPolicy.DEFAULT)));
         for (PeerTraffic kind : kinds) {
             IntStream.range(0, clients.size()).forEach(peer -> beginWork(kind, peer));
         }
@@ -92,15 +97,18 @@ final class PeerWorkload implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Creates a room with all peers in it, and returns it as each of them has it. */
-    private List<BusRoom> sharedRoom(RoomPolicy policy) {
+    /** Creates rooms until one is shared, since a new cluster first learns that all its nodes can share. */
+private List<BusRoom> sharedRoomOfAll() { return Await.value("a shared history", LIMIT, () -> Optional.of(roomOfAll(SHARED)).filter(room -> RawHistory.isShared(clients.get(0).controlPlane(), room.get(0).id()))); }
+
+/** Creates a room with all peers in it, and returns it as each of them has it. */
+    private List<BusRoom> roomOfAll(RoomPolicy policy) {
         BusRoom room = clients.get(0).createRoom(Optional.empty(), policy);
         clients.stream().skip(1).forEach(guest -> room.invite(guest.endpoint()));
         return clients.stream().map(client -> client.room(room.id())).toList();
     }
 
     private void beginWork(PeerTraffic kind, int peer) {
-        String name = kind.getClass().getSimpleName() + " of peer " + peer;
+        String name = kind.getClass().getSimpleName() + " " + kinds.indexOf(kind) + " of peer " + peer;
         successes.put(name, System.nanoTime());
         workers.begin(() -> {
             for (int number = 0; !stopped; number++) {

@@ -2,6 +2,7 @@ package io.unibus.embeddednats;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -149,8 +150,8 @@ final class ConfigText {
     private void accounts(ServerConfig config) {
         if (!config.accounts().isEmpty()) {
             line("accounts {");
-            config.accounts().forEach(account -> account(account, config.links()));
-            config.links().forEach(this::relay);
+            config.accounts().forEach(account -> account(account, config));
+            config.links().forEach(link -> relay(link, config));
             line("}");
         }
         config.systemAccount().ifPresent(account -> value("system_account", account));
@@ -167,12 +168,17 @@ final class ConfigText {
         });
     }
 
-    private void account(NatsAccount account, List<OneWayLink> links) {
+    private void account(NatsAccount account, ServerConfig config) {
         line("  " + ConfigQuoting.quoted(account.name()) + ": {");
         if (account.jetStream()) {
             line("    jetstream: enabled");
         }
-        account.maxConnections().ifPresent(limit -> line("    limits: { max_connections: " + limit + " }"));
+        List<String> limits = new ArrayList<>();
+        account.maxConnections().ifPresent(limit -> limits.add("max_connections: " + limit));
+        config.maxPayloadOf(account.name()).ifPresent(limit -> limits.add("max_payload: " + limit));
+        if (!limits.isEmpty()) {
+            line("    limits: { " + String.join(", ", limits) + " }");
+        }
         line("    users: [");
         for (NatsUser user : account.users()) {
             if (user instanceof NatsUser.Nkey nkey) {
@@ -183,27 +189,35 @@ final class ConfigText {
             }
         }
         line("    ]");
-        list("exports", exports(account, links));
-        list("imports", imports(account, links));
+        list("exports", exports(account, config));
+        list("imports", imports(account, config));
         line("  }");
     }
 
-    private static List<String> exports(NatsAccount account, List<OneWayLink> links) {
-        Stream<String> streams = account.exports().stream()
+    private static List<String> exports(NatsAccount account, ServerConfig config) {
+        Stream<String> streams = Stream.concat(
+                        account.exports().stream(),
+                        config.renamedImports().stream()
+                                .filter(renamed -> renamed.from().equals(account.name()))
+                                .map(renamed -> new SharedSubject(renamed.subject(), renamed.to())))
                 .map(export -> "stream: " + ConfigQuoting.quoted(export.subject()) + ", accounts: "
                         + quotedList(List.of(export.account())));
-        Stream<String> services = links.stream()
+        Stream<String> services = config.links().stream()
                 .filter(link -> link.to().equals(account.name()))
-                .map(link -> serviceExport(link.targetSubject(), link.relay()));
+                .map(link -> serviceExport(link.targetSubject(), link.relay(config.links())));
         return Stream.concat(streams, services).toList();
     }
 
-    private static List<String> imports(NatsAccount account, List<OneWayLink> links) {
-        Stream<String> streams =
-                account.imports().stream().map(imported -> source("stream", imported.account(), imported.subject()));
-        Stream<String> services = links.stream()
+    private static List<String> imports(NatsAccount account, ServerConfig config) {
+        Stream<String> streams = Stream.concat(
+                account.imports().stream().map(imported -> source("stream", imported.account(), imported.subject())),
+                config.renamedImports().stream()
+                        .filter(renamed -> renamed.to().equals(account.name()))
+                        .map(renamed -> source("stream", renamed.from(), renamed.subject()) + ", to: "
+                                + ConfigQuoting.quoted(renamed.targetSubject())));
+        Stream<String> services = config.links().stream()
                 .filter(link -> link.from().equals(account.name()))
-                .map(link -> source("service", link.relay(), link.subject()));
+                .map(link -> source("service", link.relay(config.links()), link.subject()));
         return Stream.concat(streams, services).toList();
     }
 
@@ -211,8 +225,8 @@ final class ConfigText {
      * Writes the account in the middle of a link. An answer comes back to a subject below {@code _R_.} in it, from which
      * the server would pass it on to the publisher's reply subject; the mapping diverts it.
      */
-    private void relay(OneWayLink link) {
-        line("  " + ConfigQuoting.quoted(link.relay()) + ": {");
+    private void relay(OneWayLink link, ServerConfig config) {
+        line("  " + ConfigQuoting.quoted(link.relay(config.links())) + ": {");
         line("    mappings: { \"_R_.>\": \"discarded.>\" }");
         list("exports", List.of(serviceExport(link.subject(), link.from())));
         list(

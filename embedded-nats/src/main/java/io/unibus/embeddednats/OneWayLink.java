@@ -1,5 +1,7 @@
 package io.unibus.embeddednats;
 
+import java.util.List;
+
 /**
  * Passes the messages on a subject from one account to another, and discards all answers to them. With a {@link
  * SharedSubject}, the publisher chooses a reply subject that the receiver then uses in its own account; here the receiver
@@ -19,7 +21,11 @@ public record OneWayLink(String from, String subject, String to, String targetSu
     }
 
     /** Returns the name of the account without users through which the messages pass, and in which answers end. */
-    String relay() {
-        return from + "_TO_" + to;
+    String relay(List<OneWayLink> all) {
+        int earlier = all.stream()
+                .filter(link -> link.from.equals(from) && link.to.equals(to))
+                .toList()
+                .indexOf(this);
+        return from + "_TO_" + to + (earlier == 0 ? "" : "_" + (earlier + 1));
     }
 }

@@ -2,11 +2,14 @@ package io.unibus.embeddednats;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The configuration of a server. Immutable and validated. It holds secrets, none of which {@code toString} shows. */
 public final class ServerConfig {
@@ -20,6 +23,8 @@ public final class ServerConfig {
     private final Optional<ClusterConfig> cluster;
     private final List<NatsAccount> accounts;
     private final List<OneWayLink> links;
+    private final List<RenamedImport> renamedImports;
+    private final Map<String, Integer> accountPayloads;
     private final Optional<String> systemAccount;
     private final Optional<String> noAuthUser;
     private final Optional<AuthCallout> authCallout;
@@ -36,6 +41,8 @@ public final class ServerConfig {
         cluster = builder.cluster;
         accounts = List.copyOf(builder.accounts);
         links = List.copyOf(builder.links);
+        renamedImports = List.copyOf(builder.renamedImports);
+        accountPayloads = Map.copyOf(builder.accountPayloads);
         systemAccount = builder.systemAccount;
         noAuthUser = builder.noAuthUser;
         authCallout = builder.authCallout;
@@ -88,6 +95,14 @@ public final class ServerConfig {
         return links;
     }
 
+    List<RenamedImport> renamedImports() {
+        return renamedImports;
+    }
+
+    Optional<Integer> maxPayloadOf(String account) {
+        return Optional.ofNullable(accountPayloads.get(account));
+    }
+
     Optional<String> systemAccount() {
         return systemAccount;
     }
@@ -121,6 +136,8 @@ public final class ServerConfig {
         private Optional<ClusterConfig> cluster = Optional.empty();
         private final List<NatsAccount> accounts = new ArrayList<>();
         private final List<OneWayLink> links = new ArrayList<>();
+        private final List<RenamedImport> renamedImports = new ArrayList<>();
+        private final Map<String, Integer> accountPayloads = new HashMap<>();
         private Optional<String> systemAccount = Optional.empty();
         private Optional<String> noAuthUser = Optional.empty();
         private Optional<AuthCallout> authCallout = Optional.empty();
@@ -210,6 +227,22 @@ public final class ServerConfig {
         }
 
         /**
+         * Lets this server's clients in the account {@code to} receive the messages on a subject of the account {@code from} under
+         * another subject, which has the same wildcards.
+         */
+        public Builder importAs(String from, String subject, String to, String targetSubject) {
+            renamedImports.add(new RenamedImport(from, subject, to, targetSubject));
+            return this;
+        }
+
+        /** Limits the messages of one account's clients to fewer bytes than the server takes. */
+        public Builder maxPayloadOf(String account, int bytes) {
+            require(bytes > 0, "the limit of a payload is positive");
+            accountPayloads.put(account, bytes);
+            return this;
+        }
+
+        /**
          * Sets the system account, whose users receive the server's events and may send it requests. It must be one of
          * the added accounts.
          */
@@ -259,8 +292,12 @@ public final class ServerConfig {
             for (OneWayLink link : links) {
                 require(names.contains(link.from()), "there is no account " + link.from());
                 require(names.contains(link.to()), "there is no account " + link.to());
-                require(names.add(link.relay()), "there are two accounts " + link.relay());
+                require(names.add(link.relay(links)), "there are two accounts " + link.relay(links));
             }
+            Stream.concat(
+                            accountPayloads.keySet().stream(),
+                            renamedImports.stream().flatMap(renamed -> Stream.of(renamed.from(), renamed.to())))
+                    .forEach(name -> require(names.contains(name), "there is no account " + name));
             systemAccount.ifPresent(name -> require(names.contains(name), "there is no system account " + name));
             noAuthUser.ifPresent(name -> require(users.contains(name), "there is no user " + name));
             authCallout.ifPresent(callout -> {

@@ -2,6 +2,7 @@ package io.unibus.node;
 
 import dagger.Module;
 import dagger.Provides;
+import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.StoreSize;
 import io.unibus.node.bus.NodeBus;
@@ -11,8 +12,11 @@ import io.unibus.node.file.FileCluster;
 import io.unibus.node.file.FileIndex;
 import io.unibus.node.file.FileStorage;
 import io.unibus.node.file.NodeFiles;
+import io.unibus.node.history.HistorySettings;
 import io.unibus.node.history.RoomHistories;
-import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.shared.SharedBus;
+import io.unibus.node.history.shared.SharedHistories;
+import io.unibus.node.history.shared.SharedSubjects;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.store.Store;
 import io.unibus.store.jetstream.JetStreamStore;
@@ -52,18 +56,21 @@ final class StoreModule {
             @Named(BusModule.HISTORY) ConnectionSource account,
             Optional<ClusterKeeper> cluster,
             FileIndex files,
+            NodeBus bus,
             @Named(DISK_SHARE) long diskShare,
             LongSupplier nanoTime,
             InstantSource clock) {
         return RoomHistories.over(
-                account,
-                () -> historySubjects(cluster),
+                new SharedBus(account, bus.child()::logInToHistories, SharedSubjects.ofNode(config.name())),
                 store,
-                () -> cluster.map(ClusterKeeper::replicas).orElse(1),
-                () -> config.cluster().isEmpty() || cluster.orElseThrow().isLeading(),
-                () -> Math.min(
-                        config.historyMaxBytes(),
-                        Math.max(0, diskShare - files.usage().bytes())),
+                new HistorySettings(
+                        config.historyLimits(),
+                        () -> cluster.map(ClusterKeeper::replicas).orElse(1),
+                        () -> config.cluster().isEmpty()
+                                || cluster.orElseThrow().isLeading(),
+                        () -> cluster.map(ClusterKeeper::recordGate)
+                                .orElseGet(() -> RecordGate.standalone(RecordKind.KNOWN)),
+                        () -> diskShare - files.usage().bytes()),
                 config.opTimeout(),
                 nanoTime,
                 clock);
@@ -95,10 +102,9 @@ final class StoreModule {
                 clock);
     }
 
-    private static HistorySubjects historySubjects(Optional<ClusterKeeper> cluster) {
-        boolean allNodesHaveLink = cluster.map(keeper -> keeper.recordGate().mayWrite(RecordKind.ONE_WAY_HISTORIES))
-                .orElse(true);
-        return allNodesHaveLink ? HistorySubjects.ONE_WAY : HistorySubjects.DIRECT;
+    @Provides
+    static SharedHistories sharedHistories(RoomHistories histories) {
+        return histories.shared();
     }
 
     /**

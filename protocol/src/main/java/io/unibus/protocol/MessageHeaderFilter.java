@@ -24,6 +24,9 @@ public final class MessageHeaderFilter {
     /** Begins a line that the server adds to a message from a stream, and never to a status of its own. */
     private static final byte[] SEQUENCE = ascii("\r\nNats-Sequence:");
 
+    /** Begins a line that the server adds to a peer's message on its way to a node. */
+    private static final byte[] REQUEST_INFO = ascii("\r\nNats-Request-Info:");
+
     /** Limits the header lines of a message: a line of 4 bytes takes about a hundred once it is parsed. */
     private static final int MAX_HEADERS = 128;
     /** The number of lines at the end that are always kept; they include those of the server. */
@@ -259,12 +262,12 @@ public final class MessageHeaderFilter {
                 return false;
             }
         }
-        return isText(headers, at + 4, end) && !isStored(headers);
+        return isText(headers, at + 4, end) && !contains(headers, SEQUENCE) && !contains(headers, REQUEST_INFO);
     }
 
-    private static boolean isStored(byte[] headers) {
-        return IntStream.rangeClosed(0, headers.length - SEQUENCE.length)
-                .anyMatch(at -> Arrays.equals(headers, at, at + SEQUENCE.length, SEQUENCE, 0, SEQUENCE.length));
+    private static boolean contains(byte[] headers, byte[] part) {
+        return IntStream.rangeClosed(0, headers.length - part.length)
+                .anyMatch(at -> Arrays.equals(headers, at, at + part.length, part, 0, part.length));
     }
 
     private static boolean isHeader(byte[] headers, int from, int end) {

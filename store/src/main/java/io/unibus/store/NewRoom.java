@@ -13,6 +13,7 @@ import io.unibus.protocol.chain.RoomLink;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,8 +23,10 @@ import java.util.TreeMap;
  *
  * @param keys in an encrypted room the creator's key of epoch 1, otherwise empty
  * @param link the first link of the room's chain, committed with the room; empty in a room without a chain
+ * @param shard see {@link RoomState#shard}
  */
-public record NewRoom(Room room, Member owner, SortedMap<Endpoint, SealedKey> keys, Optional<RoomLink> link) {
+public record NewRoom(
+        Room room, Member owner, SortedMap<Endpoint, SealedKey> keys, Optional<RoomLink> link, OptionalInt shard) {
     /** @throws IllegalArgumentException when the link is of another room, or not the first */
     public NewRoom {
         LinkPlace.require(room.roomId(), Optional.empty(), link);
@@ -47,7 +50,7 @@ public record NewRoom(Room room, Member owner, SortedMap<Endpoint, SealedKey> ke
                 now);
         Member owner = new Member(creator, MemberRole.OWNER, now);
         return KeyCover.of(request.policy(), Set.of(creator), request.keys())
-                .map(keys -> new NewRoom(room, owner, keys, Optional.empty()));
+                .map(keys -> new NewRoom(room, owner, keys, Optional.empty(), OptionalInt.empty()));
     }
 
     /**
@@ -55,6 +58,10 @@ public record NewRoom(Room room, Member owner, SortedMap<Endpoint, SealedKey> ke
      * room.
      */
     public NewRoom withLink(RoomLink link) {
-        return new NewRoom(room, owner, keys, Optional.of(link));
+        return new NewRoom(room, owner, keys, Optional.of(link), shard);
+    }
+
+    public NewRoom inShard(int number) {
+        return new NewRoom(room, owner, keys, link, OptionalInt.of(number));
     }
 }

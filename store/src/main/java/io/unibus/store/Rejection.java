@@ -244,6 +244,20 @@ public sealed interface Rejection {
         }
     }
 
+    record SharedHistoriesFull(long used, long limit) implements Rejection {
+        @Override
+        public RejectionCode type() {
+            return RejectionCode.HISTORY_FULL;
+        }
+
+        @Override
+        public String detail() {
+            return "The shared histories take " + used + " of their " + limit
+                    + " bytes, and the rest is kept for existing rooms: delete rooms with history, or ask the node's operator"
+                    + " to raise --shared-history-max-bytes.";
+        }
+    }
+
     /**
      * @param option the option of the node that sets the limit
      * @param needed the number of rooms, or of bytes, that the user would have

@@ -63,6 +63,6 @@ public record RoomChange(
         Map<Endpoint, Member> members = new TreeMap<>(before.members());
         leaving.forEach(members::remove);
         joining.forEach(member -> members.put(member.endpoint(), member));
-        return RoomState.of(room, revision, members.values(), head());
+        return RoomState.of(room, revision, members.values(), head()).withShard(before.shard());
     }
 }

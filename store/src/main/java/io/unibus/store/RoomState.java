@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -27,8 +28,10 @@ import java.util.TreeSet;
  * @param members the members by endpoint
  * @param head the number and hash of the last link of the room's chain; empty in a room without a chain, which is one
  *     without encryption or created without a link
+ * @param shard the number of the stream that the room's history shares, which never changes; empty if it has its own, or none
  */
-public record RoomState(Room room, long revision, SortedMap<Endpoint, Member> members, Optional<ChainHead> head) {
+public record RoomState(
+        Room room, long revision, SortedMap<Endpoint, Member> members, Optional<ChainHead> head, OptionalInt shard) {
     /**
      * The largest number of members of a room. The sealed keys of this many members, as this project's client makes
      * them, fit into one rekey request of 1 MiB. The replicated store's record of a room could hold more.
@@ -46,7 +49,11 @@ public record RoomState(Room room, long revision, SortedMap<Endpoint, Member> me
 
     /** Returns the state of a room, with the head of its chain if it has one. */
     public static RoomState of(Room room, long revision, Collection<Member> members, Optional<ChainHead> head) {
-        return new RoomState(room, revision, byEndpoint(members), head);
+        return new RoomState(room, revision, byEndpoint(members), head, OptionalInt.empty());
+    }
+
+    public RoomState withShard(OptionalInt number) {
+        return new RoomState(room, revision, members, head, number);
     }
 
     public Optional<Member> member(Endpoint endpoint) {

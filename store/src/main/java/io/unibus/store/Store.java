@@ -89,8 +89,11 @@ public interface Store extends UserStore {
     /** Returns a page of all rooms, ordered by room id. */
     List<Room> rooms(PageRequest<RoomId> page);
 
-    /** Returns the rooms whose policy has a history, ordered by room id. */
-    List<Room> roomsWithHistory();
+    /** Returns the rooms whose history has a stream of its own, queues included, ordered by room id. */
+    List<Room> roomsWithStreams();
+
+    /** Returns whether any room has a {@link RoomState#shard}. */
+    boolean hasSharedHistories();
 
     /** Returns the numbers of users and rooms. */
     RecordCounts counts();

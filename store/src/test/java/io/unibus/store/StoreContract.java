@@ -532,11 +532,26 @@ public abstract class StoreContract {
     }
 
     @Test
+    void aRoomKeepsItsShard() {
+        RoomPolicy policy = ENCRYPTED.withHistory(new HistoryPolicy(Duration.ofDays(7), 1L << 26));
+        assertThat(store.hasSharedHistories()).isFalse();
+        RoomState created = done(store.createRoom(
+                newRoom(ROOM, new Subject("task"), policy, ALICE, NOW).inShard(0)));
+        RoomState invited = commit(invitation(created, BOB, MemberRole.MEMBER, NOW));
+        assertThat(invited.shard()).hasValue(0);
+        assertThat(store.findRoom(ROOM)).contains(invited);
+        assertThat(store.roomsWithStreams()).isEmpty();
+        assertThat(store.hasSharedHistories()).isTrue();
+        assertThat(store.deleteRoom(invited, NOW)).isTrue();
+        assertThat(store.hasSharedHistories()).isFalse();
+    }
+
+    @Test
     void aQueueStaysAQueue() {
         RoomPolicy policy = ENCRYPTED.withQueue(new HistoryPolicy(Duration.ofDays(7), 1L << 26));
         RoomState created = done(store.createRoom(newRoom(ROOM, new Subject("jobs"), policy, ALICE, NOW)));
         RoomState invited = commit(invitation(created, BOB, MemberRole.MEMBER, NOW));
-        assertThat(store.roomsWithHistory()).containsExactly(invited.room());
+        assertThat(store.roomsWithStreams()).containsExactly(invited.room());
         assertThat(store.findRoom(ROOM).orElseThrow().room().policy()).isEqualTo(policy);
         assertThat(store.roomsOf(BOB)).extracting(MemberRoom::policy).containsExactly(policy);
     }
@@ -548,7 +563,7 @@ public abstract class StoreContract {
         assertThat(created.room().policy()).isEqualTo(policy);
         done(store.createRoom(openRoom(LONGEST, BOB)));
         RoomState invited = commit(invitation(created, BOB, MemberRole.MEMBER, NOW));
-        assertThat(store.roomsWithHistory()).containsExactly(invited.room());
+        assertThat(store.roomsWithStreams()).containsExactly(invited.room());
         assertThat(invited.room().policy()).isEqualTo(policy);
         assertThat(store.findRoom(ROOM).orElseThrow().room()).isEqualTo(invited.room());
         assertThat(store.roomsOf(BOB)).extracting(MemberRoom::policy).contains(policy);
@@ -1475,7 +1490,7 @@ public abstract class StoreContract {
 
     /** Returns the same room with an earlier revision. */
     private static RoomState roomBefore(RoomState state) {
-        return new RoomState(state.room(), state.revision() - 1, state.members(), state.head());
+        return new RoomState(state.room(), state.revision() - 1, state.members(), state.head(), state.shard());
     }
 
     private RoomState roomOf(Endpoint owner, Endpoint... members) {

@@ -22,8 +22,11 @@ public record RecordKind(String name, int level) {
     /** The streams of stored files, which older nodes neither serve nor back up. */
     public static final RecordKind FILES = new RecordKind("files", 3);
 
+    /** The rooms whose history is in a shared stream. */
+    public static final RecordKind SHARED_HISTORIES = new RecordKind("shared histories", 3);
+
     /** All kinds above the first level that this release reads. */
-    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES, QUEUES, FILES);
+    public static final List<RecordKind> KNOWN = List.of(ONE_WAY_HISTORIES, QUEUES, FILES, SHARED_HISTORIES);
 
     /** Returns the record level of a node that reads the given kinds. */
     public static int levelOf(List<RecordKind> kinds) {

@@ -4,8 +4,10 @@ import io.unibus.embeddednats.NatsAccount;
 import io.unibus.embeddednats.NatsUser;
 import io.unibus.embeddednats.OneWayLink;
 import io.unibus.embeddednats.Secret;
+import io.unibus.embeddednats.ServerConfig;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.login.AuthRequest;
+import io.unibus.node.history.shared.SharedSubjects;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.protocol.BusSubjects;
 import java.util.List;
@@ -27,10 +29,6 @@ final class BusAccounts {
     static final String CONTROL = "CONTROL";
     static final String HISTORY = "HISTORY";
     static final String PEERS = "BUS";
-
-    /** Takes the messages of peers to the streams. Every server has it, beside the accounts. */
-    static final OneWayLink TO_HISTORIES = new OneWayLink(
-            PEERS, BusSubjects.ALL_WRITTEN, HISTORY, HistorySubjects.ONE_WAY.of(BusSubjects.ALL_WRITTEN));
 
     /** Limits the connections of peers to all servers of the cluster together; a single server accepts 65,536. */
     private static final int MOST_PEERS = 30_000;
@@ -75,5 +73,16 @@ final class BusAccounts {
                         .importing(BusSubjects.ALL_LOGGED, HISTORY)
                         .exporting(BusSubjects.ALL_GRANT_REQUESTS, CONTROL)
                         .importing(BusSubjects.ALL_HINTS, CONTROL));
+    }
+
+    /** Adds the ways between peers and histories: to the rooms' own streams, and to and from the node for shared ones. */
+    static ServerConfig.Builder linkHistories(ServerConfig.Builder server, String nodeName) {
+        SharedSubjects node = SharedSubjects.ofNode(nodeName);
+        return server.link(new OneWayLink(
+                        PEERS, BusSubjects.ALL_WRITTEN, HISTORY, HistorySubjects.ONE_WAY.of(BusSubjects.ALL_WRITTEN)))
+                .link(new OneWayLink(PEERS, BusSubjects.ALL_WRITTEN, HISTORY, node.written() + ">"))
+                .importAs(HISTORY, node.receipts() + ">", PEERS, BusSubjects.ALL_LOGGED)
+                .maxPayload(SharedSubjects.NODE_PAYLOAD)
+                .maxPayloadOf(PEERS, SharedSubjects.PEER_PAYLOAD);
     }
 }

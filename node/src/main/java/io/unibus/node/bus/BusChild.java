@@ -35,6 +35,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -67,6 +68,8 @@ public final class BusChild {
     /** Present for a single node. */
     private final Optional<FullStoreRecovery> fullStore;
 
+    private final List<ControlConnection> furtherLogins = new CopyOnWriteArrayList<>();
+
     private volatile @Nullable Running running;
     private volatile @Nullable RouteMeeting meeting;
 
@@ -93,7 +96,8 @@ public final class BusChild {
             ControlConnection control,
             ControlConnection history,
             ControlConnection system,
-            ControlConnection grantRequests) {}
+            ControlConnection grantRequests,
+            Function<Consumer<Connection>, ControlConnection> historyLogins) {}
 
     /**
      * Starts a server without JetStream and without peers, with routes to the other nodes, so that nodes can negotiate
@@ -147,7 +151,8 @@ public final class BusChild {
                     new ControlConnection(url, tls.ownTrust(), control, own -> serve.accept(own, issuer), () -> {}),
                     new ControlConnection(url, tls.ownTrust(), history, own -> {}, () -> {}),
                     new ControlConnection(url, tls.ownTrust(), sys, followLogins, catchUp),
-                    new ControlConnection(url, tls.ownTrust(), control, followRequests, () -> {}));
+                    new ControlConnection(url, tls.ownTrust(), control, followRequests, () -> {}),
+                    onLogin -> new ControlConnection(url, tls.ownTrust(), history, onLogin, () -> {}));
             register(() -> running = begun);
             server.start(START_LIMIT);
             begun.control().open(OWN_LOGIN_LIMIT);
@@ -194,6 +199,7 @@ public final class BusChild {
             now.history().ensureLogin();
             now.system().ensureLogin();
             now.grantRequests().ensureLogin();
+            furtherLogins.forEach(ControlConnection::ensureLogin);
         }
         listener.changed(state, reason);
     }
@@ -239,6 +245,26 @@ public final class BusChild {
      */
     public Connection historyConnection() {
         return connection(started().history());
+    }
+
+    /**
+     * Opens a further connection to the account of the histories, which lasts as long as the bus.
+     *
+     * @param onLogin subscribes on each new connection
+     * @throws StoreUnavailableException when the child does not answer
+     */
+    public void logInToHistories(Consumer<Connection> onLogin) {
+        ControlConnection login = started().historyLogins().apply(onLogin);
+        try {
+            login.open(Duration.ZERO);
+            register(() -> furtherLogins.add(login));
+        } catch (IOException | FatalException e) {
+            login.close();
+            throw new StoreUnavailableException("the node cannot log in to its nats-server now", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreUnavailableException("the node is stopping", e);
+        }
     }
 
     /**
@@ -448,6 +474,7 @@ public final class BusChild {
         }
         Optional.ofNullable(meeting).ifPresent(RouteMeeting::close);
         fullStore.ifPresent(FullStoreRecovery::close);
+        furtherLogins.forEach(ControlConnection::close);
         Optional.ofNullable(running).ifPresent(BusChild::close);
     }
 }

@@ -51,7 +51,7 @@ final class ChildConfig {
                         BusKeys.user(key, BusAccounts.CONTROL),
                         BusKeys.user(key, BusAccounts.HISTORY))
                 .forEach(builder::account);
-        return builder.link(BusAccounts.TO_HISTORIES)
+        return BusAccounts.linkHistories(builder, config.name())
                 .systemAccount(BusAccounts.SYS)
                 .build();
     }
@@ -64,7 +64,7 @@ final class ChildConfig {
                         clusterOf(key, cluster, routeCertificate(key).orElseThrow())));
         clientTls().ifPresent(builder::clientTls);
         BusAccounts.of(sys, control, history).forEach(builder::account);
-        return builder.link(BusAccounts.TO_HISTORIES)
+        return BusAccounts.linkHistories(builder, config.name())
                 .clients(config.nats())
                 .loopbackWebSocket()
                 .jetStream(config.dataDir().resolve("jetstream"))

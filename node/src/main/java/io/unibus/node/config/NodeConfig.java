@@ -24,7 +24,6 @@ import org.slf4j.event.Level;
  * @param newCluster whether a node without data may create a new cluster although other nodes are missing
  * @param maxStaleness how old a quorum's confirmation may be when a decision is based on it; with zero each decision
  *     asks for its own
- * @param historyMaxBytes the limit on the size of all rooms' histories together
  * @param backup empty when the node makes no backups
  * @param jsonLog whether each line of the log is a JSON object
  * @param featureStates the effective state of each flag
@@ -49,7 +48,7 @@ public record NodeConfig(
         Duration opTimeout,
         Duration bootstrapTimeout,
         Duration maxStaleness,
-        long historyMaxBytes,
+        HistoryLimits historyLimits,
         FileLimits fileLimits,
         UserLimits userLimits,
         Optional<BackupConfig> backup,

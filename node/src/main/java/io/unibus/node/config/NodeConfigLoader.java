@@ -89,7 +89,7 @@ public final class NodeConfigLoader {
                 option(NodeOption.OP_TIMEOUT, Duration.ofSeconds(2), NodeConfigLoader::duration),
                 option(NodeOption.BOOTSTRAP_TIMEOUT, Duration.ofMinutes(2), NodeConfigLoader::duration),
                 option(NodeOption.AUTHZ_MAX_STALENESS, Duration.ofSeconds(2), NodeConfigLoader::durationOrZero),
-                option(NodeOption.HISTORY_MAX_BYTES, 10L << 30, ByteSize::parse),
+                historyLimits(),
                 new FileLimits(
                         option(NodeOption.FILE_MAX_BYTES, 10L << 30, ByteSize::parse),
                         limit(NodeOption.USER_MAX_FILE_BYTES, ByteSize::parse)),
@@ -158,6 +158,14 @@ public final class NodeConfigLoader {
     private static int defaultReplicas(NodeConfig.ClusterConfig cluster) {
         int nodes = cluster.others().size() + 1;
         return nodes >= 5 ? 5 : 3;
+    }
+
+    private HistoryLimits historyLimits() {
+        long ownBytes = option(NodeOption.HISTORY_MAX_BYTES, 10L << 30, ByteSize::parse);
+        return new HistoryLimits(
+                ownBytes,
+                option(NodeOption.HISTORY_STREAMS, 64, text -> text.equals("0") ? 0 : count(text)),
+                option(NodeOption.SHARED_HISTORY_MAX_BYTES, ownBytes, ByteSize::parse));
     }
 
     private UserLimits userLimits() {

@@ -79,8 +79,14 @@ public enum NodeOption {
     HISTORY_MAX_BYTES(
             "SIZE",
             "10G",
-            "Maximum total size of the histories of all rooms, such as 500M or 10G; a room that would exceed it is"
-                    + " refused."),
+            "Maximum total size of all queues and of the histories that have their own stream, such as 500M or 10G. Each"
+                    + " counts with its maximum size."),
+    HISTORY_STREAMS(
+            "N", "64", "Number of histories that get their own stream. Further histories of up to 64M share streams."),
+    SHARED_HISTORY_MAX_BYTES(
+            "SIZE",
+            "as --history-max-bytes",
+            "Maximum total size of the histories that share streams. Each counts with the bytes that it stores."),
     FILE_MAX_BYTES(
             "SIZE",
             "10G",

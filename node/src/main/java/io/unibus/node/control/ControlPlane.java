@@ -165,16 +165,16 @@ public final class ControlPlane {
                                 .flatMap(created -> roomQuota.createWithin(
                                         caller, created.room(), () -> commitCreation(caller, created))))
                 .map(created -> {
-                    histories.created(created.room());
+                    histories.created(created);
                     hints.accept(created.members().keySet());
                     return created.room();
                 });
     }
 
     private Outcome<RoomState> commitCreation(AdmittedCaller caller, NewRoom created) {
-        return histories.createWithinBudget(created.room().policy(), () -> {
+        return histories.createWithinBudget(created, placed -> {
             requireFresh(caller); // it may have waited for other creations
-            return store.createRoom(created);
+            return store.createRoom(placed);
         });
     }
 
@@ -185,7 +185,7 @@ public final class ControlPlane {
     public Outcome<HistoryPage> history(AdmittedCaller caller, RoomId id, long after, int limit) {
         return findAsMember(caller, id)
                 .flatMap(state -> state.room().policy().history().isPresent()
-                        ? Outcome.done(histories.read(state.room(), caller.endpoint(), after, limit))
+                        ? Outcome.done(histories.read(state, caller.endpoint(), after, limit))
                         : Outcome.refused(new Rejection.RoomWithoutHistory(id)));
     }
 
@@ -212,7 +212,7 @@ public final class ControlPlane {
                                 state -> store.deleteRoom(state, now()) ? Optional.of(state) : Optional.empty()),
                         state -> OptionalLong.empty())
                 .map(deleted -> {
-                    histories.deleted(deleted.room());
+                    histories.deleted(deleted);
                     hints.accept(deleted.members().keySet());
                     return id;
                 });

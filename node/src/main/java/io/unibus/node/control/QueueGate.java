@@ -30,7 +30,7 @@ final class QueueGate {
         }
         RecordGate gate = records.get();
         if (gate.mayWrite(RecordKind.QUEUES)
-                || store.roomsWithHistory().stream()
+                || store.roomsWithStreams().stream()
                         .anyMatch(room -> room.policy().isQueue())) {
             return Outcome.done(created);
         }

@@ -64,6 +64,7 @@ public final class HealthCheck {
         Optional<DiskSpace> disk = DiskSpace.of(config.dataDir());
         List<Finding> ofHost = new ArrayList<>();
         disk.ifPresent(space -> ofHost.addAll(HostFindings.of(space)));
+        histories.flatMap(all -> all.shared().lackOfSpace()).ifPresent(ofHost::add);
         tls.report().ifPresent(report -> ofHost.addAll(HostFindings.of(report, now)));
         backups.ifPresent(keeper -> ofHost.addAll(HostFindings.of(keeper.state())));
         return new Report(

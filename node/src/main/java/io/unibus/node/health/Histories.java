@@ -2,6 +2,7 @@ package io.unibus.node.health;
 
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.node.history.stream.StreamNames;
+import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,16 +31,18 @@ public final class Histories {
     private final long maxBytes;
     private final int tolerance;
     private final Optional<FileState> files;
+    private final SharedState shared;
 
     public Histories(Instant at, Map<RoomId, HistoryState> byRoom) {
-        this(at, byRoom, Optional.empty());
+        this(at, byRoom, Optional.empty(), SharedState.NONE);
     }
 
-    private Histories(Instant at, Map<RoomId, HistoryState> byRoom, Optional<FileState> files) {
+    private Histories(Instant at, Map<RoomId, HistoryState> byRoom, Optional<FileState> files, SharedState shared) {
         Collection<HistoryState> all = byRoom.values();
         this.at = at;
         this.byRoom = Map.copyOf(byRoom);
-        this.notWhole = all.stream()
+        this.shared = shared;
+        this.notWhole = Stream.concat(all.stream(), shared.shards().values().stream())
                 .filter(history -> !history.isWhole())
                 .sorted(Comparator.comparingInt(HistoryState::tolerance)
                         .thenComparing(history -> history.room().toString()))
@@ -46,11 +50,16 @@ public final class Histories {
         this.led = all.stream()
                 .flatMap(history -> history.leader().stream())
                 .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
-        this.messages = all.stream().mapToLong(HistoryState::messages).sum();
-        this.bytes = all.stream().mapToLong(HistoryState::bytes).sum();
-        this.maxBytes = all.stream().mapToLong(HistoryState::maxBytes).sum();
+        this.messages = all.stream().mapToLong(HistoryState::messages).sum()
+                + shared.usage().messages();
+        this.bytes = all.stream().mapToLong(HistoryState::bytes).sum()
+                + shared.usage().bytes();
+        this.maxBytes = all.stream().mapToLong(HistoryState::maxBytes).sum()
+                + shared.usage().maxBytes();
         this.files = files;
-        this.tolerance = Stream.concat(all.stream(), files.map(FileState::worst).stream())
+        this.tolerance = Stream.of(
+                        all.stream(), shared.shards().values().stream(), files.map(FileState::worst).stream())
+                .flatMap(streams -> streams)
                 .mapToInt(HistoryState::tolerance)
                 .min()
                 .orElse(Integer.MAX_VALUE);
@@ -69,8 +78,17 @@ public final class Histories {
         return new Histories(at, byRoom);
     }
 
-    Histories with(Optional<FileState> stored) {
-        return stored.isEmpty() ? this : new Histories(at, byRoom, stored);
+    Histories with(Optional<FileState> stored, SharedState shards) {
+        return new Histories(at, byRoom, stored, shards);
+    }
+
+    public SharedState shared() {
+        return shared;
+    }
+
+    /** Returns whether all streams have all their replicas. */
+    boolean isWhole() {
+        return notWhole.isEmpty() && files.stream().allMatch(all -> all.worst().isWhole());
     }
 
     /** Returns the stored files; empty if there never was one. */
@@ -92,15 +110,19 @@ public final class Histories {
     }
 
     public int count() {
-        return byRoom.size();
+        return count(history -> true);
+    }
+
+    private int count(Predicate<HistoryState> test) {
+        return (int) byRoom.values().stream().filter(test).count() + shared.histories(test);
     }
 
     public int whole() {
-        return count() - notWhole.size();
+        return count(HistoryState::isWhole);
     }
 
     public int withoutQuorum() {
-        return (int) notWhole.stream().filter(history -> !history.hasQuorum()).count();
+        return count(history -> !history.hasQuorum());
     }
 
     public long messages() {
@@ -118,7 +140,8 @@ public final class Histories {
 
     /** Returns the number of histories that a node leads. */
     public long ledBy(String node) {
-        return led.getOrDefault(node, 0L);
+        return led.getOrDefault(node, 0L)
+                + shared.histories(shard -> shard.leader().equals(Optional.of(node)));
     }
 
     /** Returns the number of nodes, whichever they are, that can fail with all buckets and histories still writable. */
@@ -141,6 +164,9 @@ public final class Histories {
         json.field("messages", messages);
         json.field("bytes", bytes);
         json.field("max_bytes", maxBytes);
+        if (shared.isUsed()) {
+            json.since(ApiLevel.V3, newer -> newer.object("shared", shared::writeFields));
+        }
         json.array("not_whole", notWhole.stream().limit(MOST_SHOWN).toList(), (history, object) -> {
             object.field("room", history.room().toString());
             history.writeFields(object);

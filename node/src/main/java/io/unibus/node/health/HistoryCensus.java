@@ -12,6 +12,7 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.file.FileIndex;
+import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
@@ -48,6 +49,7 @@ public final class HistoryCensus implements AutoCloseable {
     private final String ownName;
     private final NodeBus bus;
     private final FileIndex files;
+    private final SharedHistories shared;
     private final long fileMaxBytes;
     private final Optional<ClusterKeeper> cluster;
     private final InstantSource clock;
@@ -62,10 +64,16 @@ public final class HistoryCensus implements AutoCloseable {
 
     @Inject
     public HistoryCensus(
-            NodeConfig config, NodeBus bus, FileIndex files, Optional<ClusterKeeper> cluster, InstantSource clock) {
+            NodeConfig config,
+            NodeBus bus,
+            FileIndex files,
+            SharedHistories shared,
+            Optional<ClusterKeeper> cluster,
+            InstantSource clock) {
         this.ownName = config.name();
         this.bus = bus;
         this.files = files;
+        this.shared = shared;
         this.fileMaxBytes = config.fileLimits().totalBytes();
         this.cluster = cluster.filter(keeper -> config.cluster().isPresent());
         this.clock = clock;
@@ -99,15 +107,13 @@ public final class HistoryCensus implements AutoCloseable {
         Optional<Map<String, HistoryState>> found = cluster.isPresent() ? survey(cluster.get(), servers) : listOwn();
         found.ifPresent(streams -> {
             byStream = streams;
-            Histories histories =
-                    Histories.ofStreams(now, streams).with(FileState.ofStreams(streams, files.usage(), fileMaxBytes));
+            Histories histories = Histories.ofStreams(now, streams)
+                    .with(
+                            FileState.ofStreams(streams, files.usage(), fileMaxBytes),
+                            SharedState.ofStreams(shared.isActive() ? streams : Map.of(), shared.usage()));
             latest = Optional.of(histories);
-            ticksLeft = (histories.whole() == histories.count()
-                                    && histories.files().stream()
-                                            .allMatch(all -> all.worst().isWhole())
-                            ? TICKS_WHEN_WHOLE
-                            : 1)
-                    + histories.count() / HISTORIES_FOR_A_TICK;
+            ticksLeft = (histories.isWhole() ? TICKS_WHEN_WHOLE : 1)
+                    + histories.byRoom().size() / HISTORIES_FOR_A_TICK;
         });
     }
 
@@ -167,6 +173,9 @@ public final class HistoryCensus implements AutoCloseable {
     }
 
     private static Optional<RoomId> roomOf(String stream) {
+        if (StreamNames.shardOf(stream).isPresent()) {
+            return Optional.of(new RoomId(stream));
+        }
         return StreamNames.OF_FILES.contains(stream) ? Optional.of(FileState.ALL_ROOMS) : StreamNames.roomOf(stream);
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 
 /**
  * The answer to whether every bucket, every history, the files and the meta group keep their quorum without a node. Only replicas that
@@ -42,15 +42,22 @@ public record StopVerdict(String node, List<String> reasons) {
         }
         alike.forEach((why, names) -> reasons.add(reason(Sentences.buckets(names), why)));
         reasons.addAll(aboutHistories(histories, node));
-        StreamNames.OF_FILES.stream()
-                .flatMap(name -> Stream.ofNullable(histories.streams().get(name)))
-                .flatMap(group -> obstacle(Optional.of(group), node).stream())
-                .findFirst()
+        firstObstacle(histories, StreamNames.OF_FILES::contains, node)
                 .ifPresent(why -> reasons.add(reason("the stored files", why)));
+        firstObstacle(histories, name -> StreamNames.shardOf(name).isPresent(), node)
+                .ifPresent(why -> reasons.add(reason("shared histories", why)));
         if (!histories.servers().containsAll(buckets.servers())) {
             reasons.add("Not all nodes have reported their histories in time.");
         }
         return new StopVerdict(node, reasons);
+    }
+
+    private static Optional<String> firstObstacle(ReplicaSurvey survey, Predicate<String> names, String node) {
+        return survey.streams().keySet().stream()
+                .filter(names)
+                .sorted()
+                .flatMap(name -> obstacle(Optional.ofNullable(survey.streams().get(name)), node).stream())
+                .findFirst();
     }
 
     private static List<String> aboutHistories(ReplicaSurvey histories, String node) {

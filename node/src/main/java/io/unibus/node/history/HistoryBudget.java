@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Limits the total size of the histories of all rooms. Rooms that are created on several nodes at the same moment can
+ * Limits the total size of the histories with their own streams. Rooms that are created on several nodes at the same moment can
  * exceed the limit by their own sizes. Thread-safe.
  *
  * <p>In a cluster, a small history counts as {@value #LEAST_IN_CLUSTER} bytes, since each is a Raft group, which takes
@@ -48,9 +48,24 @@ final class HistoryBudget {
      * @throws StoreUnavailableException when they take longer
      */
     <T> Outcome<T> createWithin(RoomPolicy wanted, Duration limit, Supplier<Outcome<T>> creation) {
+        return inTurn(
+                limit, () -> findRejection(wanted).map(Outcome::<T>refused).orElseGet(creation));
+    }
+
+    /** Returns whether fewer than this many histories have a stream, and another leaves half of the budget for queues. */
+    boolean hasSpareStream(RoomPolicy wanted, long mostStreams) {
+        return store.roomsWithStreams().stream()
+                                .filter(room -> !room.policy().isQueue())
+                                .count()
+                        < mostStreams
+                && used() + size(wanted) <= mostBytes.getAsLong() / 2;
+    }
+
+    /** Runs work while no other thread creates a history. */
+    <T> T inTurn(Duration limit, Supplier<T> work) {
         awaitTurn(limit);
         try {
-            return findRejection(wanted).map(Outcome::<T>refused).orElseGet(creation);
+            return work.get();
         } finally {
             creating.unlock();
         }
@@ -88,7 +103,7 @@ final class HistoryBudget {
     }
 
     long used() {
-        return store.roomsWithHistory().stream()
+        return store.roomsWithStreams().stream()
                 .map(Room::policy)
                 .mapToLong(this::size)
                 .sum();

@@ -1,11 +1,12 @@
 package io.unibus.node.history;
 
+import io.unibus.store.snapshot.PlacedPolicy;
+import io.unibus.node.history.shared.SharedRoom;
 import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.snapshot.HistoryFailure;
@@ -29,14 +30,16 @@ import java.util.Set;
  */
 public final class HistoryExport implements AutoCloseable {
     private final TransferStreams streams;
+    private final SharedCopies shared;
     private final Map<RoomId, HistoryRange> ranges = new HashMap<>();
     private final Map<RoomId, HistoryFailure> failures = new HashMap<>();
     private final Map<RoomId, QueueCopy> queues = new HashMap<>();
 
     private boolean hasFiles;
 
-    private HistoryExport(TransferStreams streams) {
-        this.streams = streams;
+    private HistoryExport(ConnectionSource account, Duration patience) {
+        this.streams = new TransferStreams(account, HistorySubjects.DIRECT, patience);
+        this.shared = new SharedCopies(account, streams, patience);
     }
 
     /**
@@ -51,12 +54,13 @@ public final class HistoryExport implements AutoCloseable {
     }
 
     static HistoryExport begin(ConnectionSource account, Optional<Path> scratch, Duration patience) {
-        HistoryExport export = new HistoryExport(new TransferStreams(account, HistorySubjects.DIRECT, patience));
+        HistoryExport export = new HistoryExport(account, patience);
         // One by one: the list of all streams silently leaves out those without a leader.
         Set<String> names = export.streams.names();
         export.hasFiles = names.contains(StreamNames.FILE_RECORDS);
         try {
             names.forEach(name -> BusSubjects.roomOfHistory(name).ifPresent(export::fixEnd));
+            names.forEach(name -> StreamNames.shardOf(name).ifPresent(export.shared::fixEnd));
             scratch.ifPresent(directory -> names.forEach(
                     name -> StreamNames.queueOf(name).ifPresent(room -> export.copyQueue(room, directory))));
         } catch (RuntimeException e) {
@@ -82,16 +86,35 @@ public final class HistoryExport implements AutoCloseable {
                 failures.put(room, new HistoryFailure(room, "the queue has no log"));
             }
         } catch (StoreUnavailableException e) {
-            failures.put(room, streams.confine(room, e));
+            fail(room, e);
         }
     }
 
-    private void failQueuesWithoutCopy(Map<RoomId, RoomPolicy> rooms) {
-        rooms.forEach((room, policy) -> {
-            if (policy.isQueue() && !queues.containsKey(room) && ranges.remove(room) != null) {
+    private void failQueuesWithoutCopy(Map<RoomId, PlacedPolicy> rooms) {
+        rooms.forEach((room, place) -> {
+            if (place.policy().isQueue() && !queues.containsKey(room) && ranges.remove(room) != null) {
                 failures.put(room, new HistoryFailure(room, "the stream with the queue's checkpoints is missing"));
             }
         });
+    }
+
+    private void findShared(RoomId room, PlacedPolicy place) {
+        if (place.shard().isEmpty() || shared.has(room)) {
+            return;
+        }
+        shared.add(
+                new SharedRoom(room, place.shard().getAsInt()),
+                place.policy().history().orElseThrow());
+        try {
+            shared.fixedRange(room).ifPresent(range -> ranges.put(room, range));
+        } catch (StoreUnavailableException e) {
+            fail(room, e);
+        }
+    }
+
+    private void fail(RoomId room, StoreUnavailableException error) {
+        failures.put(room, streams.confine(room, error));
+        shared.failed(room);
     }
 
     private void fixEnd(RoomId room) {
@@ -99,20 +122,22 @@ public final class HistoryExport implements AutoCloseable {
             // After one failure, elections have had their time.
             streams.stateOfListed(room, failures.isEmpty()).ifPresent(found -> ranges.put(room, found.range()));
         } catch (StoreUnavailableException e) {
-            failures.put(room, streams.confine(room, e));
+            fail(room, e);
         }
     }
 
     /** Returns the number of messages in the histories of the given rooms; empty if one cannot be read. */
-    public OptionalLong count(Map<RoomId, RoomPolicy> rooms) {
+    public OptionalLong count(Map<RoomId, PlacedPolicy> rooms) {
+        rooms.forEach(this::findShared);
         return failures.keySet().stream().anyMatch(rooms::containsKey)
                 ? OptionalLong.empty()
                 : OptionalLong.of(new Source(rooms, this::messagesOf).count());
     }
 
     /** Returns the histories of the given rooms, without those that had no stream. Fails if one cannot be read. */
-    public HistorySource allOf(Map<RoomId, RoomPolicy> rooms) {
+    public HistorySource allOf(Map<RoomId, PlacedPolicy> rooms) {
         failQueuesWithoutCopy(rooms);
+        rooms.forEach(this::findShared);
         failures.forEach((room, failure) -> {
             if (rooms.containsKey(room)) {
                 throw TransferStreams.errorOf(failure);
@@ -122,15 +147,16 @@ public final class HistoryExport implements AutoCloseable {
     }
 
     /** Returns the histories of the given rooms as far as they can be read. The others are its failures. */
-    public HistorySource readableOf(Map<RoomId, RoomPolicy> rooms) {
+    public HistorySource readableOf(Map<RoomId, PlacedPolicy> rooms) {
         failQueuesWithoutCopy(rooms);
+        rooms.forEach(this::findShared);
         return new Source(rooms, this::messagesUntilFailure);
     }
 
     private HistorySource.Messages messagesOf(SnapshotHistory history) {
         return history.isQueue()
                 ? Objects.requireNonNull(queues.get(history.room())).read()
-                : streams.messages(history.room(), history.last());
+                : (history.shard().isPresent() ? shared : streams).messages(history.room(), history.last());
     }
 
     private HistorySource.Messages messagesUntilFailure(SnapshotHistory history) {
@@ -142,7 +168,7 @@ public final class HistoryExport implements AutoCloseable {
             try {
                 return messages.next();
             } catch (StoreUnavailableException e) {
-                failures.put(history.room(), streams.confine(history.room(), e));
+                fail(history.room(), e);
                 return Optional.empty();
             }
         };
@@ -163,10 +189,10 @@ public final class HistoryExport implements AutoCloseable {
         private final List<SnapshotHistory> histories;
         private final long count;
 
-        Source(Map<RoomId, RoomPolicy> policies, Reader reader) {
-            this.rooms = policies.keySet();
+        Source(Map<RoomId, PlacedPolicy> places, Reader reader) {
+            this.rooms = places.keySet();
             this.reader = reader;
-            this.histories = policies.entrySet().stream()
+            this.histories = places.entrySet().stream()
                     .filter(room -> ranges.containsKey(room.getKey()))
                     .map(room -> SnapshotHistory.of(
                             room.getKey(), room.getValue(), range(room.getKey()).last()))

@@ -2,6 +2,7 @@ package io.unibus.node.history;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.node.history.shared.SharedRoom;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.protocol.RoomId;
@@ -38,6 +39,7 @@ public final class HistoryImport {
     private static final int MOST_NAMED = 20;
 
     private final TransferStreams streams;
+    private final SharedCopies shared;
     private final Target target;
     private final ProgressListener progress;
 
@@ -81,6 +83,7 @@ public final class HistoryImport {
 
     public HistoryImport(Target target, ProgressListener progress) {
         this.streams = new TransferStreams(target.account(), target.subjects(), TransferStreams.PATIENCE);
+        this.shared = new SharedCopies(target.account(), streams, TransferStreams.PATIENCE);
         this.target = target;
         this.progress = progress;
     }
@@ -115,7 +118,8 @@ public final class HistoryImport {
             }
             List<SnapshotHistory> written = write(source, lacking);
             forEach(source, written, ProgressListener.Step.VERIFY_HISTORIES, this::verify);
-            written.forEach(history -> attempt(history.room(), () -> streams.awaitReplicas(history)));
+            written.forEach(history ->
+                    attempt(history.room(), () -> copiesOf(history.room()).awaitReplicas(history)));
             lacking = written.size() == lacking.size() ? List.of() : plan(source);
         }
         return counts(source);
@@ -144,6 +148,11 @@ public final class HistoryImport {
         }
         verified.remove(room);
         failures.putIfAbsent(room, streams.confine(room, error));
+        shared.failed(room);
+    }
+
+    private HistoryCopies copiesOf(RoomId room) {
+        return shared.has(room) ? shared : streams;
     }
 
     private Counts counts(HistorySource source) {
@@ -155,6 +164,9 @@ public final class HistoryImport {
 
     /** Returns the histories that must be written. */
     private List<SnapshotHistory> plan(HistorySource source) {
+        source.histories()
+                .forEach(history -> history.shard()
+                        .ifPresent(shard -> shared.add(new SharedRoom(history.room(), shard), history.policy())));
         List<SnapshotHistory> lacking = new ArrayList<>();
         List<RoomId> conflicts = new ArrayList<>();
         forEach(source, source.histories(), ProgressListener.Step.CHECK_HISTORIES, (history, messages) -> {
@@ -184,7 +196,7 @@ public final class HistoryImport {
     }
 
     private Verdict judge(SnapshotHistory history, HistorySource.Messages messages) {
-        Optional<TransferStreams.State> found = streams.state(history.room());
+        Optional<TransferStreams.State> found = copiesOf(history.room()).state(history.room());
         if (found.isEmpty()) {
             return Verdict.LACKING;
         }
@@ -226,12 +238,12 @@ public final class HistoryImport {
         List<SnapshotHistory> written = new ArrayList<>();
         forEach(source, histories, ProgressListener.Step.WRITE_HISTORIES, (history, messages) -> {
             verified.remove(history.room());
-            Optional<TransferStreams.State> stream = streams.state(history.room());
+            Optional<TransferStreams.State> stream = copiesOf(history.room()).state(history.room());
             if (stream.filter(state -> !state.wasNeverWritten() && state.range().last() >= history.last())
                     .isPresent()) {
                 return;
             }
-            stream.ifPresent(earlier -> streams.delete(history.room()));
+            stream.ifPresent(earlier -> copiesOf(history.room()).delete(history.room()));
             if (restore(history, messages)) {
                 written.add(history);
             }
@@ -245,12 +257,13 @@ public final class HistoryImport {
      */
     private boolean restore(SnapshotHistory history, HistorySource.Messages messages) {
         try {
-            return streams.restore(history, messages, target.replicas());
+            return copiesOf(history.room()).restore(history, messages, target.replicas());
         } catch (StoreUnavailableException e) {
             fail(history.room(), e);
-            streams.state(history.room())
+            copiesOf(history.room())
+                    .state(history.room())
                     .filter(stream -> stream.range().last() < history.last())
-                    .ifPresent(beginning -> streams.delete(history.room()));
+                    .ifPresent(beginning -> copiesOf(history.room()).delete(history.room()));
             return false;
         }
     }
@@ -273,8 +286,11 @@ public final class HistoryImport {
     private HistoryComparison compare(RoomId room, HistorySource.Messages messages, long last) {
         return HistoryComparison.between(
                 messages,
-                streams.messages(room, last),
-                () -> streams.state(room).map(state -> state.range().first()).orElse(0L),
+                copiesOf(room).messages(room, last),
+                () -> copiesOf(room)
+                        .state(room)
+                        .map(state -> state.range().first())
+                        .orElse(0L),
                 last);
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.node.history;
 
+import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.HistoryUnavailableException;
@@ -12,8 +13,6 @@ import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +47,7 @@ final class HistoryKeeper implements AutoCloseable {
     private final Supplier<HistorySubjects> subjects;
     private final IntSupplier replicas;
     private final BooleanSupplier leads;
+    private final Runnable onShards;
     private final DaemonWorker worker = new DaemonWorker("history-keeper");
     /** Used by the worker only. */
     private boolean inTrouble;
@@ -58,13 +58,16 @@ final class HistoryKeeper implements AutoCloseable {
      * @param subjects the subjects that streams can have now
      * @param replicas the present number of replicas of the buckets
      * @param leads whether this node is the one of the cluster that changes existing streams
+     * @param onShards runs when there are shared streams, which may hold the messages of deleted rooms
      */
     HistoryKeeper(
             Store store,
             HistoryStreams streams,
             Supplier<HistorySubjects> subjects,
             IntSupplier replicas,
-            BooleanSupplier leads) {
+            BooleanSupplier leads,
+            Runnable onShards) {
+        this.onShards = onShards;
         this.store = store;
         this.streams = streams;
         this.subjects = subjects;
@@ -105,9 +108,14 @@ final class HistoryKeeper implements AutoCloseable {
 
     private void reconcile() {
         try {
-            List<Room> rooms = store.roomsWithHistory();
-            if (!rooms.isEmpty() || mayHaveStreams) {
+            List<Room> rooms = store.roomsWithStreams();
+            if (!rooms.isEmpty() || mayHaveStreams || store.hasSharedHistories()) {
                 Set<String> present = streams.names(LIST_LIMIT);
+                boolean hasShards = present.stream()
+                        .anyMatch(name -> StreamNames.shardOf(name).isPresent());
+                if (hasShards) {
+                    onShards.run();
+                }
                 deleteStreamsOfDeletedRooms(present, rooms);
                 List<String> failures = createMissing(present, rooms);
                 failures.addAll(raiseReplicas());
@@ -116,7 +124,7 @@ final class HistoryKeeper implements AutoCloseable {
                     throw new HistoryUnavailableException(failures.size()
                             + " streams are not as they should be; the first error: " + failures.get(0));
                 }
-                mayHaveStreams = !rooms.isEmpty();
+                mayHaveStreams = !rooms.isEmpty() || hasShards;
             }
             reportTrouble(false, "");
         } catch (HistoryUnavailableException e) {
@@ -169,20 +177,12 @@ final class HistoryKeeper implements AutoCloseable {
                 return Optional.of("queue " + room.roomId()
                         + " has checkpoints but no log: import a snapshot, or delete the room");
             }
-            create(room, room.policy().history().orElseThrow(), firstSequenceAfterLoss(), CREATION_LIMIT);
+            create(room, room.policy().history().orElseThrow(), HistoryRange.firstAfterLoss(), CREATION_LIMIT);
             log.info("created the missing history of room {}", room.roomId());
             return Optional.empty();
         } catch (HistoryUnavailableException e) {
             return Optional.of("that of room " + room.roomId() + " cannot be created: " + e.getMessage());
         }
-    }
-
-    /**
-     * Returns the first sequence of a stream that may replace a lost one, as after a restore: the microseconds since
-     * 1970. It is greater than all sequences of the lost stream, so clients continue after the last position they know.
-     */
-    private static long firstSequenceAfterLoss() {
-        return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
     }
 
     private void create(Room room, HistoryPolicy policy, long first, Duration limit) {

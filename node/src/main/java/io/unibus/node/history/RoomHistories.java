@@ -1,26 +1,29 @@
 package io.unibus.node.history;
 
+import io.unibus.node.config.HistoryLimits;
 import io.unibus.node.history.queue.QueueAccess;
 import io.unibus.node.history.queue.RoomQueues;
+import io.unibus.node.history.shared.SharedBus;
+import io.unibus.node.history.shared.SharedHistories;
+import io.unibus.node.history.shared.SharedRoom;
 import io.unibus.node.history.stream.HistoryPage;
 import io.unibus.node.history.stream.HistoryReader;
 import io.unibus.node.history.stream.HistoryStreams;
-import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.JetStreamHistory;
 import io.unibus.node.history.stream.RecordVisibility;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
+import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
+import io.unibus.store.RoomState;
 import io.unibus.store.Store;
-import io.unibus.store.kv.ConnectionSource;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Manages the histories of rooms: limits their total size, maintains their streams, and reads them for members.
@@ -36,9 +39,14 @@ public final class RoomHistories implements AutoCloseable {
      */
     private static final int READING_DIVISOR = 2;
 
+    /** A shard can take twice its size on the disk, since a block is compacted only when it is half empty. */
+    private static final int SHARED_DISK_FACTOR = 2;
+
     private final Store store;
     private final HistoryBudget budget;
     private final HistoryKeeper keeper;
+    private final SharedHistories shared;
+    private final HistoryPlacement placement;
     private final HistoryReader reader;
     private final RoomQueues queues;
     private final Duration opTimeout;
@@ -46,82 +54,100 @@ public final class RoomHistories implements AutoCloseable {
     RoomHistories(
             Store store,
             HistoryStreams streams,
-            Supplier<HistorySubjects> subjects,
-            IntSupplier replicas,
-            BooleanSupplier leads,
-            LongSupplier mostBytes,
+            SharedBus bus,
+            HistorySettings settings,
             Duration opTimeout,
             LongSupplier nanoTime,
             InstantSource clock) {
+        HistoryLimits limits = settings.limits();
+        LongSupplier disk = settings.diskBytes();
         this.store = store;
-        this.budget = new HistoryBudget(store, replicas, mostBytes);
-        this.keeper = new HistoryKeeper(store, streams, subjects, replicas, leads);
+        this.budget = new HistoryBudget(
+                store,
+                settings.replicas(),
+                () -> Math.min(limits.ownBytes(), Math.max(0, disk.getAsLong() - sharedDiskBytes())));
+        this.shared = new SharedHistories(
+                store,
+                bus,
+                settings.replicas(),
+                () -> Math.min(
+                        limits.sharedBytes(), Math.max(0, disk.getAsLong() - budget.used()) / SHARED_DISK_FACTOR),
+                nanoTime,
+                clock);
+        this.placement = new HistoryPlacement(store, budget, shared, settings);
+        this.keeper = new HistoryKeeper(
+                store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate);
         this.reader = new HistoryReader(streams, nanoTime, opTimeout.dividedBy(READING_DIVISOR));
-        this.queues = new RoomQueues(store, streams, leads, opTimeout, nanoTime, clock);
+        this.queues = new RoomQueues(store, streams, settings.leads(), opTimeout, nanoTime, clock);
         this.opTimeout = opTimeout;
     }
 
-    /**
-     * Creates the histories of a node. Call {@link #start} to begin.
-     *
-     * @param connections leads to the account {@code HISTORY}
-     * @param subjects the subjects that streams can have now
-     * @param replicas the present number of replicas of the store
-     * @param leads whether this node is the one of its cluster that changes existing streams
-     * @param mostBytes the limit for the sum of the {@code max_bytes} of all rooms
-     */
+    /** Creates the histories of a node. Call {@link #start} to begin. */
     public static RoomHistories over(
-            ConnectionSource connections,
-            Supplier<HistorySubjects> subjects,
+            SharedBus bus,
             Store store,
-            IntSupplier replicas,
-            BooleanSupplier leads,
-            LongSupplier mostBytes,
+            HistorySettings settings,
             Duration opTimeout,
             LongSupplier nanoTime,
             InstantSource clock) {
-        HistoryStreams streams = new JetStreamHistory(connections, subjects, nanoTime);
-        return new RoomHistories(store, streams, subjects, replicas, leads, mostBytes, opTimeout, nanoTime, clock);
+        HistoryStreams streams = new JetStreamHistory(bus.account(), settings::subjects, nanoTime);
+        return new RoomHistories(store, streams, bus, settings, opTimeout, nanoTime, clock);
     }
 
-    /** Begins to create missing streams, and to raise the number of replicas of existing ones. */
+    /** Begins to maintain the streams, and to store the messages of shared rooms. */
     public void start() {
+        placement.start();
         keeper.start();
         queues.start();
     }
 
+    public SharedHistories shared() {
+        return shared;
+    }
+
     /**
-     * Runs the creation of a room, unless the room has a history that does not fit into the budget of all histories.
+     * Chooses the stream of a new room's history and runs the creation, unless the history does not fit into its budget.
      *
      * @throws io.unibus.store.errors.StoreUnavailableException when other creations delay it for the operation time-out
      */
-    public <T> Outcome<T> createWithinBudget(RoomPolicy policy, Supplier<Outcome<T>> creation) {
-        return policy.history()
-                .map(history -> budget.createWithin(policy, opTimeout, creation))
-                .orElseGet(creation);
+    public Outcome<RoomState> createWithinBudget(NewRoom room, Function<NewRoom, Outcome<RoomState>> creation) {
+        return room.room().policy().history().isPresent()
+                ? placement.create(room, opTimeout, creation)
+                : creation.apply(room);
     }
 
-    /** Returns how much of the budget all rooms take. */
+    /** Returns the disk space that all histories take or have reserved. */
     public long budgetedBytes() {
-        return budget.used();
+        return budget.used() + sharedDiskBytes();
     }
 
-    /** Returns how much of the budget a room with this policy takes; zero without a history. */
+    /** Returns how much of its owner's limit a room with this policy takes; zero without a history. */
     public long budgetedBytes(RoomPolicy policy) {
         return budget.size(policy);
+    }
+
+    /** Returns the disk space that keeps the shards below their first warning, so that no reservation stops their writes. */
+    private long sharedDiskBytes() {
+        return shared.usage().bytes() * SHARED_DISK_FACTOR * 5 / 4;
     }
 
     /**
      * Creates the history of a new room, if its policy has one. If that fails within the operation time-out, it is
      * retried later.
      */
-    public void created(Room room) {
-        room.policy().history().ifPresent(policy -> keeper.created(room, policy, opTimeout));
+    public void created(RoomState state) {
+        Room room = state.room();
+        SharedRoom.of(state)
+                .ifPresentOrElse(
+                        placed -> shared.created(placed, opTimeout),
+                        () -> room.policy().history().ifPresent(policy -> keeper.created(room, policy, opTimeout)));
     }
 
-    /** Deletes the history of a deleted room, in the background. */
-    public void deleted(Room room) {
-        room.policy().history().ifPresent(policy -> keeper.deleted());
+    /** Deletes the stream of a deleted room, in the background. The keeper of shared histories follows the store. */
+    public void deleted(RoomState state) {
+        if (state.room().policy().history().isPresent() && state.shard().isEmpty()) {
+            keeper.deleted();
+        }
     }
 
     /**
@@ -130,12 +156,26 @@ public final class RoomHistories implements AutoCloseable {
      * @param count the most records, up to {@link #MOST_RECORDS}
      * @throws HistoryUnavailableException when it cannot be read in time
      */
-    public HistoryPage read(Room room, Endpoint member, long after, int count) {
+    public HistoryPage read(RoomState state, Endpoint member, long after, int count) {
+        Room room = state.room();
         RecordVisibility visibility =
                 room.policy().encrypted() && !room.policy().isQueue()
                         ? new EpochVisibility(store, room.roomId(), member)
                         : record -> RecordVisibility.Verdict.SHOWN;
-        return reader.read(room.roomId(), after, count, withoutOversized(visibility));
+        Optional<SharedRoom> placed = SharedRoom.of(state);
+        if (placed.isEmpty()) {
+            return reader.read(room.roomId(), after, count, withoutOversized(visibility));
+        }
+        HistoryPage page = shared.read(
+                placed.get(),
+                room.policy().history().orElseThrow(),
+                opTimeout.dividedBy(READING_DIVISOR),
+                messages -> reader.read(messages, after, count, visibility));
+        return new HistoryPage(
+                page.range(),
+                page.through(),
+                page.records(),
+                Optional.of(shared.refusesWrites(room.roomId()) ? HistoryPage.Sharing.FULL : HistoryPage.Sharing.OPEN));
     }
 
     /** Returns the storage of a queue for one request of a member. */
@@ -151,7 +191,9 @@ public final class RoomHistories implements AutoCloseable {
 
     @Override
     public void close() {
+        placement.close();
         keeper.close();
+        shared.close();
         queues.close();
     }
 }

@@ -7,6 +7,8 @@ import io.nats.client.api.Replica;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.api.StreamState;
 import io.unibus.node.history.queue.QueueFrames;
+import io.unibus.node.history.stream.HistoryMessages;
+import io.unibus.node.history.stream.HistoryMissingException;
 import io.unibus.node.history.stream.HistoryPage;
 import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistoryReader;
@@ -34,13 +36,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
  * The streams of histories as exports and imports use them: whole, and with the patience of a batch job. Every method throws
  * {@link StoreUnavailableException} when the servers do not answer or refuse. Not thread-safe.
  */
-final class TransferStreams {
+final class TransferStreams implements HistoryCopies {
     /** Longer than an election, and than the time after which a server gives up a restore whose client has died. */
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
@@ -89,8 +92,8 @@ final class TransferStreams {
         }
     }
 
-    /** Returns the state of a room's stream; empty if there is none. */
-    Optional<State> state(RoomId room) {
+    @Override
+    public Optional<State> state(RoomId room) {
         return state(room, deadline());
     }
 
@@ -165,15 +168,15 @@ final class TransferStreams {
                         .toList());
     }
 
-    /** Waits until the replicas that are online have all messages of a room, for as long as they make progress. */
-    void awaitReplicas(SnapshotHistory history) {
+    @Override
+    public void awaitReplicas(SnapshotHistory history) {
         awaitReplicas(history.room(), BusSubjects.historyStream(history.room()));
         if (history.isQueue()) {
             awaitReplicas(history.room(), StreamNames.ofQueue(history.room()));
         }
     }
 
-    private void awaitReplicas(RoomId room, String stream) {
+    void awaitReplicas(RoomId room, String stream) {
         long deadline = deadline();
         long leastLag = Long.MAX_VALUE;
         while (true) {
@@ -191,19 +194,29 @@ final class TransferStreams {
         }
     }
 
-    /** Returns the messages of a room up to a position. They end early if the room is deleted meanwhile. */
-    HistorySource.Messages messages(RoomId room, long last) {
-        return new PagedMessages(room, last);
+    @Override
+    public HistorySource.Messages messages(RoomId room, long last) {
+        return messages(
+                room, streams.messages(room), () -> stateOfListed(room, true).isEmpty(), last);
+    }
+
+    /** Returns the messages of a history of either kind up to a position. */
+    HistorySource.Messages messages(RoomId room, HistoryMessages stored, BooleanSupplier isDeleted, long last) {
+        return new PagedMessages(room, stored, isDeleted, last);
     }
 
     private final class PagedMessages implements HistorySource.Messages {
         private final RoomId room;
+        private final HistoryMessages stored;
+        private final BooleanSupplier isDeleted;
         private final long last;
         private final Queue<HistoryRecord> page = new ArrayDeque<>();
         private long through;
 
-        PagedMessages(RoomId room, long last) {
+        PagedMessages(RoomId room, HistoryMessages stored, BooleanSupplier isDeleted, long last) {
             this.room = room;
+            this.stored = stored;
+            this.isDeleted = isDeleted;
             this.last = last;
         }
 
@@ -219,7 +232,8 @@ final class TransferStreams {
 
         private HistoryPage readPage() {
             try {
-                return reader.read(room, through, HistoryReader.MOST_RECORDS, record -> RecordVisibility.Verdict.SHOWN);
+                return reader.read(
+                        stored, through, HistoryReader.MOST_RECORDS, record -> RecordVisibility.Verdict.SHOWN);
             } catch (HistoryMissingException e) {
                 return new HistoryPage(HistoryRange.EMPTY, through, List.of());
             }
@@ -231,7 +245,7 @@ final class TransferStreams {
             while (true) {
                 HistoryPage read = explaining(failureOf(room), this::readPage);
                 page.addAll(read.records());
-                through = read.through() == before && stateOfListed(room, true).isEmpty() ? last : read.through();
+                through = read.through() == before && isDeleted.getAsBoolean() ? last : read.through();
                 if (through > before) {
                     return;
                 }
@@ -267,7 +281,8 @@ final class TransferStreams {
         return false;
     }
 
-    void delete(RoomId room) {
+    @Override
+    public void delete(RoomId room) {
         explaining(failureOf(room), () -> {
             streams.delete(BusSubjects.historyStream(room), patience);
             return room;
@@ -280,7 +295,8 @@ final class TransferStreams {
      *
      * @return false if the room has a stream already; one message was read then
      */
-    boolean restore(SnapshotHistory history, HistorySource.Messages all, int replicas) {
+    @Override
+    public boolean restore(SnapshotHistory history, HistorySource.Messages all, int replicas) {
         if (history.isQueue()
                 && !explaining(failureOf(history.room()), () -> restoreEntries(history.room(), all, replicas))) {
             throw unavailable(failureOf(history.room()), TOO_FEW_SERVERS);
@@ -306,7 +322,7 @@ final class TransferStreams {
         throw unavailable(failureOf(history.room()), TOO_FEW_SERVERS);
     }
 
-    private static Optional<SnapshotMessage> nextRestorable(HistorySource.Messages messages) {
+    static Optional<SnapshotMessage> nextRestorable(HistorySource.Messages messages) {
         Optional<SnapshotMessage> next = messages.next();
         while (next.filter(SnapshotMessage::isOversized).isPresent()) {
             next = messages.next();

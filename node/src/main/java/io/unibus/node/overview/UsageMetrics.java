@@ -45,6 +45,10 @@ public final class UsageMetrics {
         gauge("unibus_history_messages", "Messages in all histories.", all -> (double) all.messages());
         gauge("unibus_history_bytes", "Size of one replica of all histories.", all -> (double) all.bytes());
         gauge("unibus_history_limit_bytes", "Sum of the limits of all histories.", all -> (double) all.maxBytes());
+        gauge("unibus_shared_history_bytes", "Size of one replica of the shared histories.", all ->
+                (double) all.shared().usage().bytes());
+        gauge("unibus_shared_history_limit_bytes", "The budget of the shared histories; 0 until one exists.", all ->
+                (double) all.shared().usage().maxBytes());
     }
 
     private void registerFiles() {

@@ -9,6 +9,9 @@ import io.nats.client.api.StreamState;
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.health.HistoryCensus;
+import io.unibus.node.health.HistoryState;
+import io.unibus.node.history.shared.HistorySize;
+import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
@@ -29,25 +32,32 @@ public final class UsageReader {
 
     private final HistoryCensus census;
     private final NodeBus bus;
+    private final SharedHistories shared;
 
     @Inject
-    public UsageReader(HistoryCensus census, NodeBus bus) {
+    public UsageReader(HistoryCensus census, NodeBus bus, SharedHistories shared) {
+        this.shared = shared;
         this.census = census;
         this.bus = bus;
     }
 
     /** Returns the usage as of the last census, without waiting; empty if that has not met the history. */
     public Optional<HistoryUsage> recent(RoomId room) {
+        Optional<Integer> shard = shared.shardOf(room);
         return census.latest()
-                .flatMap(histories -> histories.of(room))
-                .map(history -> new HistoryUsage(
-                        history.messages(),
-                        history.bytes(),
-                        history.wanted(),
-                        history.replicas().stream()
-                                .filter(ReplicaState::keepsUp)
-                                .count(),
-                        history.leader()));
+                .flatMap(all -> shard.isPresent()
+                        ? shard.map(all.shared().shards()::get).map(stream -> usage(shared.sizeOf(room), stream))
+                        : all.of(room)
+                                .map(stream -> usage(new HistorySize(stream.messages(), stream.bytes()), stream)));
+    }
+
+    private static HistoryUsage usage(HistorySize size, HistoryState stream) {
+        return new HistoryUsage(
+                size.messages(),
+                size.bytes(),
+                stream.wanted(),
+                stream.replicas().stream().filter(ReplicaState::keepsUp).count(),
+                stream.leader());
     }
 
     /**
@@ -57,7 +67,8 @@ public final class UsageReader {
     public Optional<HistoryUsage> present(RoomId room) {
         try {
             JetStreamManagement streams = bus.child().historyConnection().jetStreamManagement(BRIEFLY);
-            StreamInfo stream = streams.getStreamInfo(BusSubjects.historyStream(room));
+            Optional<String> shard = shared.shardOf(room).map(StreamNames::ofShard);
+            StreamInfo stream = streams.getStreamInfo(shard.orElse(BusSubjects.historyStream(room)));
             boolean isQueue = stream.getConfiguration().getDiscardPolicy() == DiscardPolicy.New;
             long keptBytes = isQueue
                     ? streams.getStreamInfo(StreamNames.ofQueue(room))
@@ -65,13 +76,12 @@ public final class UsageReader {
                             .getByteCount()
                     : 0;
             StreamState state = stream.getStreamState();
+            HistorySize size = shard.isPresent()
+                    ? shared.sizeOf(room)
+                    : new HistorySize(state.getMsgCount(), state.getByteCount() + keptBytes);
             HistoryUsage known = recent(room).orElseGet(() -> reportedBy(stream));
             return Optional.of(new HistoryUsage(
-                    state.getMsgCount(),
-                    state.getByteCount() + keptBytes,
-                    known.replicas(),
-                    known.currentReplicas(),
-                    known.leader()));
+                    size.messages(), size.bytes(), known.replicas(), known.currentReplicas(), known.leader()));
         } catch (IOException | JetStreamApiException | StoreException | IllegalStateException e) {
             log.debug("the history of room {} does not report its size: {}", room, e.getMessage());
             return recent(room);

@@ -1,11 +1,11 @@
 package io.unibus.node.snapshot;
 
 import io.unibus.cli.program.FatalException;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.node.file.FileExport;
 import io.unibus.node.file.FileScope;
 import io.unibus.node.history.HistoryExport;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.snapshot.FileSource;
 import io.unibus.store.snapshot.HistorySource;
@@ -54,7 +54,7 @@ public final class HistorySnapshot implements AutoCloseable {
     }
 
     /** Returns the histories of the given rooms, as far as there were any and they can be read. */
-    public HistorySource of(Map<RoomId, RoomPolicy> rooms) {
+    public HistorySource of(Map<RoomId, PlacedPolicy> rooms) {
         if (!rooms.isEmpty() && failure.isPresent()) {
             throw failure.get();
         }
@@ -76,7 +76,7 @@ public final class HistorySnapshot implements AutoCloseable {
     }
 
     /** Returns the number of messages in the histories of the given rooms; empty if that is unknown. */
-    public OptionalLong count(Map<RoomId, RoomPolicy> rooms) {
+    public OptionalLong count(Map<RoomId, PlacedPolicy> rooms) {
         return rooms.isEmpty()
                 ? OptionalLong.of(0)
                 : export.map(histories -> histories.count(rooms)).orElse(OptionalLong.empty());

@@ -54,7 +54,7 @@ public final class NodeSnapshots {
                             SnapshotFile.Coding.PLAIN,
                             records,
                             new HistoriesAndFiles(
-                                    histories.of(SnapshotHistory.policiesIn(records)),
+                                    histories.of(SnapshotHistory.placesIn(records)),
                                     histories.files(records, FileScope.ALL)),
                             progress);
                 } catch (IOException e) {

@@ -1,5 +1,7 @@
 package io.unibus.node.snapshot;
 
+import java.util.Optional;
+import io.unibus.store.snapshot.SnapshotSource;
 import io.nats.client.Connection;
 import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.bootstrap.health.HeartbeatExchange;
@@ -38,4 +40,7 @@ public final class RecordSupport {
             throw new FatalException(ExitCode.TRY_AGAIN, "interrupted while listening for the nodes of the cluster", e);
         }
     }
+
+/** Returns a kind of room in a snapshot that not every release reads. */
+public static Optional<RecordKind> neededBy(SnapshotSource rooms) { return rooms.hasQueues() ? Optional.of(RecordKind.QUEUES) : Optional.of(RecordKind.SHARED_HISTORIES).filter(kind -> rooms.hasSharedHistories()); }
 }

@@ -89,9 +89,7 @@ public final class SnapshotStores {
     public static Comparison importInto(
             Connection connection, SnapshotSource source, ProgressListener progress, Runnable first) {
         requireBuckets(connection).requireWritable();
-        if (source.hasQueues()) {
-            RecordSupport.require(connection, RecordKind.QUEUES);
-        }
+        RecordSupport.neededBy(source).ifPresent(kind -> RecordSupport.require(connection, kind));
         try (KvSnapshotTarget buckets = ofCluster(connection)) {
             return buckets.importFrom(source, progress, first);
         }

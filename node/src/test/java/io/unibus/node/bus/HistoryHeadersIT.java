@@ -53,6 +53,7 @@ final class HistoryHeadersIT {
     private static final int RANDOM_BLOCKS = Integer.getInteger("unibus.header.blocks", 200);
     private static final RoomPolicy KEPT =
             new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 256L << 20));
+    private static final RoomPolicy SHARED = KEPT.withHistory(new HistoryPolicy(Duration.ofHours(1), 64L << 20));
 
     private static TestNode node;
     private static Path data;
@@ -61,7 +62,7 @@ final class HistoryHeadersIT {
     @BeforeAll
     static void start(@TempDir Path dataDir, @TempDir Path home) {
         data = dataDir;
-        node = TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "soft"));
+        node = TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "soft", NodeOption.HISTORY_STREAMS, "0"));
         alice = Identity.create(home.resolve("alice.seed"));
         node.addUser(alice, "alice", UserRole.MEMBER);
     }
@@ -71,10 +72,11 @@ final class HistoryHeadersIT {
         node.close();
     }
 
-    @Test
-    void blocksOfAMemberHideNoOtherMessage() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void blocksOfAMemberHideNoOtherMessage(boolean isShared) throws Exception {
         try (RawBusClient member = RawBusClient.connect(node.bus(), alice)) {
-            assertReadWhole(member, HistorySubjects.DIRECT, blocks().toList());
+            assertReadWhole(member, isShared ? SHARED : KEPT, HistorySubjects.DIRECT, blocks().toList());
         }
     }
 
@@ -87,6 +89,7 @@ final class HistoryHeadersIT {
             assertThat(inside.untilPong()).isEmpty();
             assertReadWhole(
                     inside,
+                    KEPT,
                     HistorySubjects.ONE_WAY,
                     blocks().filter(block -> block.length() > 1).toList());
         }
@@ -153,15 +156,15 @@ final class HistoryHeadersIT {
     }
 
     /** Publishes a message with each block, which the stream may refuse, and after each one without headers. */
-    private static void assertReadWhole(RawBusClient publisher, HistorySubjects subjects, List<String> blocks)
-            throws Exception {
+    private static void assertReadWhole(
+            RawBusClient publisher, RoomPolicy policy, HistorySubjects subjects, List<String> blocks) throws Exception {
         List<String> good =
                 IntStream.range(0, blocks.size()).mapToObj(i -> "good " + i).toList();
         try (UnibusClient client = UnibusClient.builder(node.http())
                 .identity(alice)
                 .state(Files.createTempDirectory(data, "state"))
                 .connect()) {
-            BusRoom room = client.createRoom(Optional.empty(), KEPT);
+            BusRoom room = client.createRoom(Optional.empty(), policy);
             BlockingQueue<String> heard = new LinkedBlockingQueue<>();
             room.subscribe(message -> heard.add(new String(message.bytes(), StandardCharsets.ISO_8859_1)));
             room.publish("begin").get(BusClient.LIMIT.toSeconds(), TimeUnit.SECONDS);

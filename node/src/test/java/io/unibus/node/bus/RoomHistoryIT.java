@@ -12,10 +12,12 @@ import io.unibus.client.Rooms;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.UserRole;
@@ -24,20 +26,26 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests rooms with history on a complete node with bus-auth {@code enforce}, using plain NATS clients. */
+/**
+ * The contract of histories, on a complete node with bus-auth {@code enforce} and with plain NATS clients. Here each room has its own
+ * stream.
+ */
 @Timeout(120)
-final class RoomHistoryIT {
+class RoomHistoryIT {
     private static final Duration WHILE = Duration.ofMillis(300);
     private static final RoomPolicy OPEN =
             new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 4L << 20));
@@ -60,7 +68,19 @@ final class RoomHistoryIT {
     }
 
     private TestNode startNode() {
-        return TestNode.start(dataDir, Map.of(NodeOption.BUS_AUTH, "enforce", NodeOption.HISTORY_MAX_BYTES, "10M"));
+        return TestNode.start(
+                dataDir,
+                Map.of(
+                        NodeOption.BUS_AUTH,
+                        "enforce",
+                        NodeOption.HISTORY_MAX_BYTES,
+                        "200M",
+                        NodeOption.HISTORY_STREAMS,
+                        ownStreams()));
+    }
+
+    String ownStreams() {
+        return "64";
     }
 
     @AfterEach
@@ -180,10 +200,92 @@ final class RoomHistoryIT {
 
     @Test
     void historiesStayWithinTheirLimits() {
-        room(alice, "team.a", OPEN);
-        room(alice, "team.b", OPEN);
-        assertThatThrownBy(() -> room(alice, "team.c", OPEN)).hasMessageContaining("--history-max-bytes");
-        room(alice, "team.d", new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 2L << 20)));
+        RoomPolicy large = OPEN.withHistory(new HistoryPolicy(Duration.ofHours(1), 67L << 20));
+        room(alice, "team.a", large);
+        room(alice, "team.b", large);
+        assertThatThrownBy(() -> room(alice, "team.c", large)).hasMessageContaining("--history-max-bytes");
+        room(alice, "team.d", OPEN.withHistory(new HistoryPolicy(Duration.ofHours(1), 66L << 20)));
+    }
+
+    /** The two ids have one hash, and so one shard. */
+    @Test
+    void aBurstKeepsItsOrderAndEachRoomHasItsOwnIdsAndPositions() throws Exception {
+        List<Room> rooms = Stream.of("Aa", "BB")
+                .map(id -> node.client(alice)
+                        .createRoom(
+                                new CreateRoomRequest(Optional.of(new RoomId(id)), Optional.empty(), OPEN, Map.of())))
+                .toList();
+        Random random = new Random(1);
+        try (BusClient client = BusClient.connect(node.bus(), alice)) {
+            List<Subscription> logs = List.of(client.subscribe("_L.Aa"), client.subscribe("_L.BB"));
+            for (int i = 1; i <= 300; i++) {
+                for (Room room : rooms) {
+                    publish(client, room, "id" + i, room.roomId() + " " + i);
+                    if (random.nextInt(100) == 0) {
+                        publish(client, room, "id" + (1 + random.nextInt(i)), "again");
+                    }
+                }
+            }
+            for (int i = 1; i <= 300; i++) {
+                for (Subscription log : logs) {
+                    Message message = heard(log);
+                    assertThat(message.getSubject() + " " + message.getHeaders().getLast("Nats-Sequence"))
+                            .isEqualTo(log.getSubject() + " " + i)
+                            .isEqualTo("_L." + BusClient.text(message));
+                }
+            }
+        }
+        for (int after : random.ints(30, 0, 299).toArray()) {
+            assertThat(read(alice, rooms.get(1), "?limit=2&after=" + after))
+                    .extracting(Read::text)
+                    .containsExactly("BB " + (after + 1), "BB " + (after + 2));
+        }
+    }
+
+    @Test
+    void theLargestMessagesPassAndPushTheOldestOut() throws Exception {
+        Room room = room(alice, "team.a", OPEN);
+        try (BusClient client = BusClient.connect(node.bus(), alice)) { Subscription log = client.subscribe(BusSubjects.logged(room.roomId()));
+            assertThat(client.connection().getMaxPayload()).isEqualTo(1 << 20);
+            for (int i = 0; i < 5; i++) {
+                client.connection().publish(BusSubjects.written(room.roomId()), new byte[1 << 20]);
+                assertThat(heard(log).getData()).hasSize(1 << 20);
+            }
+            }
+        assertThat(HistoryRequest.headers(node.http(), alice, path(room, "?after=5")))
+                .containsEntry("unibus-first-sequence", "3")
+                .containsEntry("unibus-last-sequence", "5");
+        assertThat(read(alice, room, "?limit=1")).extracting(Read::sequence).containsExactly(3L);
+    }
+
+    @Test
+    void aReceiptHasThePublishersHeadersAndThoseOfAStream() throws Exception {
+        Room room = room(alice, "team.a", OPEN);
+        String subject = BusSubjects.written(room.roomId());
+        try (BusClient client = BusClient.connect(node.bus(), alice)) {
+            Subscription log = client.subscribe(BusSubjects.logged(room.roomId()));
+            publish(client, room, "one", "first");
+            heard(log);
+            for (String expected : List.of("7", "1")) {
+                client.connection()
+                        .publish(
+                                subject,
+                                new Headers()
+                                        .add("Nats-Expected-Last-Sequence", expected)
+                                        .add("Own", "a", expected)
+                                        .add("Nats-Sequence", "9"),
+                                new byte[0]);
+            }
+            Headers headers = heard(log).getHeaders();
+            assertThat(headers.get("Own")).containsExactly("a", "1");
+            assertThat(headers.get("Nats-Sequence")).containsExactly("9", "2");
+            assertThat(headers.get("Nats-Last-Sequence")).containsExactly("1");
+            assertThat(headers.get("Nats-Stream")).containsExactly("ROOM_" + room.roomId());
+            assertThat(headers.get("Nats-Subject")).containsExactly(subject);
+            assertThat(headers.keySet()).doesNotContain("Nats-Msg-Id", "Nats-Request-Info");
+            assertThat(Instant.parse(headers.getLast("Nats-Time-Stamp")).toEpochMilli())
+                    .isEqualTo(read(alice, room, "?after=1").get(0).time());
+        }
     }
 
     /**

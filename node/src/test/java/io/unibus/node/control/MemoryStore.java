@@ -71,7 +71,9 @@ public final class MemoryStore implements Store {
     /** Makes the next commit fail, as if another change had been committed first. */
     public synchronized void touch(RoomId room) {
         rooms.computeIfPresent(
-                room, (id, state) -> new RoomState(state.room(), state.revision() + 1, state.members(), state.head()));
+                room,
+                (id, state) -> new RoomState(
+                        state.room(), state.revision() + 1, state.members(), state.head(), state.shard()));
     }
 
     @Override
@@ -114,14 +116,20 @@ public final class MemoryStore implements Store {
     }
 
     @Override
-    public List<Room> roomsWithHistory() {
+    public List<Room> roomsWithStreams() {
         called();
         synchronized (this) {
             return rooms.values().stream()
+                    .filter(state -> state.shard().isEmpty())
                     .map(RoomState::room)
                     .filter(room -> room.policy().history().isPresent())
                     .toList();
         }
+    }
+
+    @Override
+    public synchronized boolean hasSharedHistories() {
+        return rooms.values().stream().anyMatch(state -> state.shard().isPresent());
     }
 
     @Override
@@ -301,7 +309,8 @@ public final class MemoryStore implements Store {
                 return Outcome.refused(new Rejection.SubjectTaken(room.room().subject()));
             }
             RoomState created = RoomState.of(
-                    room.room(), 1, List.of(room.owner()), room.link().map(RoomLink::place));
+                            room.room(), 1, List.of(room.owner()), room.link().map(RoomLink::place))
+                    .withShard(room.shard());
             rooms.put(id, created);
             keep(id, Epoch.FIRST, room.keys());
             keep(id, room.link());

@@ -7,11 +7,14 @@ import io.nats.client.JetStreamManagement;
 import io.nats.client.api.StreamConfiguration;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.node.TestNode;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
+import io.unibus.node.history.stream.HistoryMissingException;
 import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.JetStreamHistory;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.protocol.BusSubjects;
@@ -26,6 +29,7 @@ import io.unibus.store.snapshot.SnapshotFile;
 import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotMessage;
 import io.unibus.store.snapshot.SnapshotSource;
+import java.io.Reader;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -118,7 +122,7 @@ final class FailingHistoryIT {
                 StreamConfiguration.builder(stream).allowDirect(false).build());
 
         try (SnapshotSource records = SnapshotStores.ofDatabase(directory.resolve("old/unibus.db"))) {
-            Map<RoomId, RoomPolicy> rooms = SnapshotHistory.policiesIn(records);
+            Map<RoomId, PlacedPolicy> rooms = SnapshotHistory.placesIn(records);
             SnapshotFile.write(
                     directory.resolve("partial"),
                     SnapshotFile.Coding.PLAIN,

@@ -41,7 +41,8 @@ final class HistoryKeeperTest {
     private final AtomicInteger replicas = new AtomicInteger(3);
     private volatile boolean leads = true;
     private volatile HistorySubjects subjects = HistorySubjects.ONE_WAY;
-    private final HistoryKeeper keeper = new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads);
+    private final HistoryKeeper keeper =
+            new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads, () -> {});
 
     @AfterEach
     void end() {
@@ -155,7 +156,7 @@ final class HistoryKeeperTest {
     void streamsOfUnknownRoomsStay() throws Exception {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
         FakeHistoryStreams same = streams;
-        HistoryKeeper other = new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true);
+        HistoryKeeper other = new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {});
         other.start();
         other.close();
         assertThat(same.replicas(LIMIT)).containsOnlyKeys("ROOM_a");

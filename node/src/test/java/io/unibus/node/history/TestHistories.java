@@ -1,6 +1,10 @@
 package io.unibus.node.history;
 
-import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
+import io.unibus.node.config.HistoryLimits;
+import io.unibus.node.history.shared.SharedBus;
+import io.unibus.node.history.shared.SharedSubjects;
 import io.unibus.store.Store;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -17,10 +21,18 @@ public final class TestHistories {
         return new RoomHistories(
                 store,
                 streams,
-                () -> HistorySubjects.ONE_WAY,
-                () -> 1,
-                () -> true,
-                () -> 1L << 40,
+                new SharedBus(
+                        () -> {
+                            throw new UnsupportedOperationException("shared histories are tested with a server");
+                        },
+                        onLogin -> {},
+                        SharedSubjects.ofNode("test")),
+                new HistorySettings(
+                        new HistoryLimits(1L << 40, Long.MAX_VALUE, 1L << 40),
+                        () -> 1,
+                        () -> true,
+                        () -> RecordGate.standalone(RecordKind.KNOWN),
+                        () -> 1L << 40),
                 Duration.ofSeconds(2),
                 System::nanoTime,
                 InstantSource.system());

@@ -1,5 +1,6 @@
 package io.unibus.node.http;
 
+import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.DebugMode;
@@ -11,6 +12,7 @@ import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.config.BearerToken;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.FileLimits;
+import io.unibus.node.config.HistoryLimits;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.config.TlsConfig;
@@ -96,7 +98,7 @@ public final class ServerParts {
                 Duration.ofSeconds(2),
                 Duration.ofMinutes(2),
                 Duration.ofSeconds(2),
-                10L << 30,
+                new HistoryLimits(10L << 30, 64, 10L << 30),
                 new FileLimits(10L << 30, OptionalLong.empty()),
                 UserLimits.NONE,
                 Optional.empty(),
@@ -134,12 +136,12 @@ public final class ServerParts {
                 FileCluster.STANDALONE,
                 bus::isMigrating,
                 clock);
-        HistoryCensus census = new HistoryCensus(config, bus, new FileIndex(System::nanoTime), Optional.empty(), clock);
+        SharedHistories shared = TestHistories.of(store).shared(); HistoryCensus census = new HistoryCensus(config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         this.metrics =
                 new HttpMetrics(info, bus, Optional.empty(), denials, readiness, census, store, Optional.empty());
         StoreIndex index = new StoreIndex(store, System::nanoTime);
-        UsageReader usage = new UsageReader(census, bus);
+        UsageReader usage = new UsageReader(census, bus, shared);
         this.routes = new ApiRoutes(
                 control,
                 new InvitationControl(control, store, clock),

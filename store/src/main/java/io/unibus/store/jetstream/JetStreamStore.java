@@ -365,8 +365,13 @@ public final class JetStreamStore implements Store {
     }
 
     @Override
-    public List<Room> roomsWithHistory() {
-        return read(ROOMS, rooms::withHistory);
+    public List<Room> roomsWithStreams() {
+        return read(ROOMS, rooms::withStreams);
+    }
+
+    @Override
+    public boolean hasSharedHistories() {
+        return read(ROOMS, rooms::hasShared);
     }
 
     @Override

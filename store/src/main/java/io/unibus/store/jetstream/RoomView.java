@@ -46,7 +46,7 @@ final class RoomView implements EntryListener {
     private static final int MAX_CHANGED = 50_000;
 
     private final TreeMap<RoomId, PackedRoom> rooms = new TreeMap<>();
-    private final TreeMap<RoomId, PackedRoom> roomsWithHistory = new TreeMap<>();
+    private final TreeMap<RoomId, PackedRoom> roomsWithStreams = new TreeMap<>();
     private final Map<RoomId, Long> removed = new HashMap<>();
     /** The tombstones of deleted rooms whose other entries may not be removed yet. */
     private final Map<RoomId, Revisioned<RoomTombstone>> uncleared = new HashMap<>();
@@ -66,6 +66,7 @@ final class RoomView implements EntryListener {
     private Set<BucketKeys.OfMember> changed = new HashSet<>();
     private boolean allChanged;
     private long applied;
+    private int sharedCount;
     /** The number of times that revisions were skipped, as happens when the view is repaired by pages. */
     private long gaps;
 
@@ -214,10 +215,14 @@ final class RoomView implements EntryListener {
         return rooms.size();
     }
 
-    /** Returns the rooms that keep a history, ordered by room id. */
-    synchronized List<Room> withHistory() {
+    synchronized boolean hasShared() {
+        return sharedCount > 0;
+    }
+
+    /** Returns the rooms whose history has a stream of its own, ordered by room id. */
+    synchronized List<Room> withStreams() {
         undecodable.requireAllDecodable();
-        return roomsWithHistory.values().stream()
+        return roomsWithStreams.values().stream()
                 .map(room -> room.state().room())
                 .toList();
     }
@@ -308,7 +313,8 @@ final class RoomView implements EntryListener {
     private List<StoreChange> putRoom(RoomId key, BucketEntry entry, boolean wasUnreadable, AccessChanges changes) {
         PackedRoom before = rooms.remove(key);
         RoomId id = before == null ? key : before.id(); // the instance that the indexes share
-        roomsWithHistory.remove(id);
+        roomsWithStreams.remove(id);
+        sharedCount -= before != null && before.state().shard().isPresent() ? 1 : 0;
         removed.remove(id);
         uncleared.remove(id);
         cleared.remove(id);
@@ -345,8 +351,10 @@ final class RoomView implements EntryListener {
         }
         PackedRoom room = PackedRoom.of(id, record, memberships::intern);
         rooms.put(id, room);
-        if (room.policy().history().isPresent()) {
-            roomsWithHistory.put(id, room);
+        if (record.state().shard().isPresent()) {
+            sharedCount++;
+        } else if (room.policy().history().isPresent()) {
+            roomsWithStreams.put(id, room);
         }
         shareSubject(room);
         notifyObserver(record.lastChange(), record.revision());
@@ -411,7 +419,8 @@ final class RoomView implements EntryListener {
     private synchronized List<StoreChange> reset() {
         reporter.clear(rooms.values().stream(), PackedRoom::id);
         rooms.clear();
-        roomsWithHistory.clear();
+        roomsWithStreams.clear();
+        sharedCount = 0;
         removed.clear();
         uncleared.clear();
         cleared.clear();

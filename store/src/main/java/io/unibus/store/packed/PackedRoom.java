@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
@@ -135,6 +136,8 @@ public final class PackedRoom {
             out.number(head.number());
             out.bytes(head.hash().bytes());
         });
+        out.flag(state.shard().isPresent());
+        state.shard().ifPresent(out::number);
     }
 
     private RoomState readState(PackedReader in) {
@@ -146,7 +149,8 @@ public final class PackedRoom {
                 revision,
                 new SortedListMap<>(
                         Arrays.asList(members), position -> readMember(members[position], rows.apply(position))),
-                in.flag() ? Optional.of(new ChainHead(in.number(), ChainDigest.of(in.bytes()))) : Optional.empty());
+                in.flag() ? Optional.of(new ChainHead(in.number(), ChainDigest.of(in.bytes()))) : Optional.empty(),
+                in.flag() ? OptionalInt.of((int) in.number()) : OptionalInt.empty());
     }
 
     private static Member readMember(Endpoint endpoint, PackedReader row) {

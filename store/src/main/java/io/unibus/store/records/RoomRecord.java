@@ -14,6 +14,7 @@ import io.unibus.store.MillisPrecision;
 import io.unibus.store.NewRoom;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
+import io.unibus.store.ShardJson;
 import io.unibus.store.errors.StoreUnusableException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -60,10 +61,11 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
         Room room = MillisPrecision.truncate(created.room());
         return new RoomRecord(
                 RoomState.of(
-                        room,
-                        0,
-                        Set.of(MillisPrecision.truncate(created.owner())),
-                        created.link().map(RoomLink::place)),
+                                room,
+                                0,
+                                Set.of(MillisPrecision.truncate(created.owner())),
+                                created.link().map(RoomLink::place))
+                        .withShard(created.shard()),
                 1,
                 List.of(change),
                 room.policy().encrypted() ? Optional.of(KeySets.of(keySet)) : Optional.empty());
@@ -85,7 +87,8 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
         change.leaving().forEach(members::remove);
         change.joining().forEach(member -> members.put(member.endpoint(), MillisPrecision.truncate(member)));
         return next(
-                RoomState.of(MillisPrecision.truncate(change.room()), 0, members.values(), change.head()),
+                RoomState.of(MillisPrecision.truncate(change.room()), 0, members.values(), change.head())
+                        .withShard(state.shard()),
                 changeId,
                 newKeySets);
     }
@@ -108,7 +111,10 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
     /** Returns this record with the revision at which it was written. */
     public RoomRecord at(long revision) {
         return new RoomRecord(
-                new RoomState(state.room(), revision, state.members(), state.head()), version, recent, keySets);
+                new RoomState(state.room(), revision, state.members(), state.head(), state.shard()),
+                version,
+                recent,
+                keySets);
     }
 
     public Room room() {
@@ -155,7 +161,7 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
         }
         joiners.putAll(KeySets.parseJoiners(json.strings("left")));
         RoomRecord record = new RoomRecord(
-                RoomState.of(room, revision, members, ChainHeadJson.read(json)),
+                RoomState.of(room, revision, members, ChainHeadJson.read(json)).withShard(ShardJson.read(json)),
                 json.requiredLong("version"),
                 json.strings("recent"),
                 json.string("key_set").map(set -> new KeySets(set, joiners)));
@@ -173,6 +179,7 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
         return JsonWriter.object(json -> {
             json.object("room", room()::writeFields);
             ChainHeadJson.write(json, state.head());
+            ShardJson.write(json, state.shard());
             json.field("version", version);
             json.strings("recent", recent);
             keySets.ifPresent(sets -> json.field("key_set", sets.name()));

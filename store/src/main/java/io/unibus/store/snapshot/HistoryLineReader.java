@@ -2,7 +2,6 @@ package io.unibus.store.snapshot;
 
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.protocol.internal.file.FileReservation;
 import java.io.IOException;
@@ -43,16 +42,16 @@ final class HistoryLineReader implements HistorySource.Reader {
     /**
      * Reads to the end of the file, and verifies the form and the order of the lines, and their manifest.
      *
-     * @param policies those of the rooms in the file that have a history
+     * @param places those of the rooms in the file that have a history
      */
-    Contents verify(Map<RoomId, RoomPolicy> policies, ProgressListener progress) {
+    Contents verify(Map<RoomId, PlacedPolicy> places, ProgressListener progress) {
         return file.locating(() -> {
             List<SnapshotHistory> histories = new ArrayList<>();
             long messages = 0;
             long oversized = 0;
             line = file.nextHistoryLine();
             while (HistoryLine.of(line) == HistoryLine.HISTORY) {
-                SnapshotHistory history = history(policies);
+                SnapshotHistory history = history(places);
                 requireOrder(histories, history);
                 histories.add(history);
                 for (advance(); history.isQueue() && HistoryLine.of(line) == HistoryLine.ENTRY; advance()) {
@@ -184,19 +183,19 @@ final class HistoryLineReader implements HistorySource.Reader {
         return SnapshotMessage.fromJson(HistoryLine.MESSAGE.fieldsOf(line));
     }
 
-    private SnapshotHistory history(Map<RoomId, RoomPolicy> policies) {
+    private SnapshotHistory history(Map<RoomId, PlacedPolicy> places) {
         JsonObject json = HistoryLine.HISTORY.fieldsOf(line);
         RoomId room = new RoomId(json.requiredString("room_id"));
         long last = json.requiredLong("last");
         json.refuseUnknownFields();
-        RoomPolicy policy = policies.get(room);
-        if (policy == null) {
+        PlacedPolicy place = places.get(room);
+        if (place == null) {
             throw changed("the file has no room " + room + " with a history");
         }
         if (last < 0) {
             throw changed("the history of room " + room + " ends at position " + last);
         }
-        return SnapshotHistory.of(room, policy, last);
+        return SnapshotHistory.of(room, place, last);
     }
 
     private static void requireOrder(List<SnapshotHistory> before, SnapshotHistory next) {

@@ -1,7 +1,6 @@
 package io.unibus.store.snapshot;
 
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.RoomPolicy;
 import java.io.BufferedOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -138,15 +137,15 @@ public final class SnapshotFile implements SnapshotSource {
     public static SnapshotFile open(Path path, Coding coding, ProgressListener progress) {
         try (SnapshotReader reader = reader(path, coding, SnapshotSection.USERS)) {
             long done = 0;
-            Map<RoomId, RoomPolicy> policies = new HashMap<>();
+            Map<RoomId, PlacedPolicy> places = new HashMap<>();
             for (var record = reader.next(); record.isPresent(); record = reader.next()) {
                 if (record.get() instanceof SnapshotRecord.OfRoom room) {
-                    SnapshotHistory.addPolicy(room, policies);
+                    SnapshotHistory.addPlace(room, places);
                 }
                 progress.at(ProgressListener.Step.CHECK_SOURCE, ++done, 0);
             }
             HistoryLineReader.Contents histories = reader.hasHistories()
-                    ? new HistoryLineReader(reader).verify(policies, progress)
+                    ? new HistoryLineReader(reader).verify(places, progress)
                     : HistoryLineReader.Contents.NONE;
             return new SnapshotFile(path, coding, reader.manifest(), histories);
         }

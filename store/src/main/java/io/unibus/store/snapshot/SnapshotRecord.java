@@ -15,11 +15,13 @@ import io.unibus.protocol.chain.ChainHead;
 import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.ChainHeadJson;
+import io.unibus.store.ShardJson;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * One line of a snapshot: a user, room, member, sealed key, link, deleted room or invitation. Records are ordered by section and
@@ -82,10 +84,14 @@ public sealed interface SnapshotRecord {
     }
 
     /** @param head of the room's chain, if it has one */
-    record OfRoom(Room room, Optional<ChainHead> head) implements SnapshotRecord {
+    record OfRoom(Room room, Optional<ChainHead> head, OptionalInt shard) implements SnapshotRecord {
         public OfRoom {
             requireMilliseconds(room.createdAt());
             requireMilliseconds(room.updatedAt());
+            if (shard.isPresent()
+                    && (room.policy().history().isEmpty() || room.policy().isQueue())) {
+                throw new MalformedException("snapshot", "room " + room.roomId() + " cannot have a shard");
+            }
         }
 
         /** Makes the record of a room without a chain. */
@@ -93,9 +99,15 @@ public sealed interface SnapshotRecord {
             this(room, Optional.empty());
         }
 
+        /** Makes the record of a room without a shared history. */
+        public OfRoom(Room room, Optional<ChainHead> head) {
+            this(room, head, OptionalInt.empty());
+        }
+
         static OfRoom fromJson(JsonObject json) {
             Optional<ChainHead> head = ChainHeadJson.read(json); // before the room, which refuses unread fields
-            return new OfRoom(Room.fromJson(json), head);
+            OptionalInt shard = ShardJson.read(json);
+            return new OfRoom(Room.fromJson(json), head, shard);
         }
 
         @Override
@@ -117,6 +129,7 @@ public sealed interface SnapshotRecord {
         public void writeFields(JsonWriter json) {
             room.writeFields(json);
             ChainHeadJson.write(json, head);
+            ShardJson.write(json, shard);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.store.snapshot;
 
+import java.util.function.Predicate;
 /**
  * A consistent snapshot of a control plane. Repeated reads return the same records, even if the store changes
  * meanwhile. Not thread-safe. Close it after its cursors.
@@ -19,10 +20,13 @@ public interface SnapshotSource extends AutoCloseable {
     }
 
     /** Returns whether any room is a queue. */
-    default boolean hasQueues() {
-        try (SnapshotCursor records = from(SnapshotSection.ROOMS)) {
+default boolean hasQueues() { return hasRoom(record -> record.room().policy().isQueue()); }
+
+default boolean hasSharedHistories() { return hasRoom(record -> record.shard().isPresent()); }
+
+private boolean hasRoom(Predicate<SnapshotRecord.OfRoom> test) {try (SnapshotCursor records = from(SnapshotSection.ROOMS)) {
             while (records.next().orElse(null) instanceof SnapshotRecord.OfRoom record) {
-                if (record.room().policy().isQueue()) {
+                if (test.test(record)) {
                     return true;
                 }
             }

@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class SnapshotWriter {
     /**
-     * The version of the file format. Readers refuse newer versions. Version 5 has no queues or files; version 4 also has no
+     * The version of the file format. Readers refuse newer versions. Version 5 has no queues, shards or files; version 4 also has no
      * invitations; version 3 also has no histories; version 2 also has no deleted rooms; version 1 also has no links and no
      * heads of chains.
      */
@@ -52,7 +52,7 @@ final class SnapshotWriter {
     }
 
     private static int earliestVersionFor(SnapshotSource source, HistorySource histories) {
-        if (source.hasQueues() || histories.files().count() > 0) {
+        if (source.hasQueues()|| source.hasSharedHistories() || histories.files().count() > 0) {
             return VERSION;
         }
         try (SnapshotCursor invitations = source.from(SnapshotSection.INVITATIONS)) {

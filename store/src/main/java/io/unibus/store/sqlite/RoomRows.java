@@ -32,6 +32,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class RoomRows {
     private static final String ROOM_COLUMNS =
             "SELECT room_id, subject, epoch, encrypted, owner, rekey_required, created_at, updated_at,"
-                    + " head_number, head_hash, history_seconds, history_bytes, queue";
+                    + " head_number, head_hash, history_seconds, history_bytes, queue, shard";
 
     static final String ALL_ROOMS = ROOM_COLUMNS + " FROM rooms ORDER BY room_id";
     static final String ALL_MEMBERS =
@@ -60,7 +61,7 @@ final class RoomRows {
     static Optional<RoomState> find(SqliteSession session, RoomId id) throws SQLException {
         Optional<Revised> room = session.first(
                 ROOM_COLUMNS + ", revision FROM rooms WHERE room_id = ?",
-                row -> new Revised(room(row), head(row, 9), row.getLong(14)),
+                row -> new Revised(room(row), head(row, 9), shard(row), row.getLong(15)),
                 id.value());
         if (room.isEmpty()) {
             return Optional.empty();
@@ -68,7 +69,11 @@ final class RoomRows {
         List<Member> members = session.list(
                 "SELECT endpoint, role, joined_at FROM members WHERE room_id = ?", RoomRows::member, id.value());
         return Optional.of(RoomState.of(
-                room.get().room(), room.get().revision(), members, room.get().head()));
+                        room.get().room(),
+                        room.get().revision(),
+                        members,
+                        room.get().head())
+                .withShard(room.get().shard()));
     }
 
     static Outcome<RoomState> create(SqliteSession session, NewRoom created) throws SQLException {
@@ -82,23 +87,24 @@ final class RoomRows {
                 "SELECT 1 FROM rooms WHERE subject = ?", room.subject().value())) {
             return Outcome.refused(new Rejection.SubjectTaken(room.subject()));
         }
-        insertRoom(session, room);
+        insertRoom(session, room, created.shard());
         insertMember(session, room.roomId(), created.owner());
         insertKeys(session, room, created.keys());
         addLink(session, created.link());
         return Outcome.done(RoomState.of(
-                MillisPrecision.truncate(room),
-                FIRST_REVISION,
-                List.of(MillisPrecision.truncate(created.owner())),
-                created.link().map(RoomLink::place)));
+                        MillisPrecision.truncate(room),
+                        FIRST_REVISION,
+                        List.of(MillisPrecision.truncate(created.owner())),
+                        created.link().map(RoomLink::place))
+                .withShard(created.shard()));
     }
 
-    static void insertRoom(SqliteSession session, Room room) throws SQLException {
+    static void insertRoom(SqliteSession session, Room room, OptionalInt shard) throws SQLException {
         Optional<HistoryPolicy> history = room.policy().history();
         session.update(
                 "INSERT INTO rooms (room_id, subject, epoch, encrypted, owner, rekey_required, created_at, updated_at,"
-                        + " history_seconds, history_bytes, queue, revision)"
-                        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, NULLIF(?, 0), NULLIF(?, 0), ?, 1)",
+                        + " history_seconds, history_bytes, queue, shard, revision)"
+                        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, NULLIF(?, 0), NULLIF(?, 0), ?, NULLIF(?, -1), 1)",
                 room.roomId().value(),
                 room.subject().value(),
                 room.epoch().number(),
@@ -109,7 +115,8 @@ final class RoomRows {
                 room.updatedAt().toEpochMilli(),
                 history.map(kept -> kept.maxAge().toSeconds()).orElse(0L),
                 history.map(HistoryPolicy::maxBytes).orElse(0L),
-                flag(room.policy().isQueue()));
+                flag(room.policy().isQueue()),
+                shard.orElse(-1));
     }
 
     /**
@@ -200,9 +207,14 @@ final class RoomRows {
                 page.limit());
     }
 
-    static List<Room> withHistory(SqliteSession session) throws SQLException {
+    static boolean hasShared(SqliteSession session) throws SQLException {
+        return session.exists("SELECT 1 FROM rooms WHERE history_seconds IS NOT NULL AND shard >= 0 LIMIT 1");
+    }
+
+    static List<Room> withStreams(SqliteSession session) throws SQLException {
         return session.list(
-                ROOM_COLUMNS + " FROM rooms WHERE history_seconds IS NOT NULL ORDER BY room_id", RoomRows::room);
+                ROOM_COLUMNS + " FROM rooms WHERE history_seconds IS NOT NULL AND shard IS NULL ORDER BY room_id",
+                RoomRows::room);
     }
 
     static void insertMember(SqliteSession session, RoomId room, Member member) throws SQLException {
@@ -261,7 +273,12 @@ final class RoomRows {
     }
 
     static SnapshotRecord.OfRoom roomWithHead(ResultSet row) throws SQLException {
-        return new SnapshotRecord.OfRoom(room(row), head(row, 9));
+        return new SnapshotRecord.OfRoom(room(row), head(row, 9), shard(row));
+    }
+
+    private static OptionalInt shard(ResultSet row) throws SQLException {
+        int shard = row.getInt(14);
+        return row.wasNull() ? OptionalInt.empty() : OptionalInt.of(shard);
     }
 
     static SnapshotRecord.OfDeletedRoom deletedRoom(ResultSet row) throws SQLException {
@@ -353,5 +370,5 @@ final class RoomRows {
         return value ? 1 : 0;
     }
 
-    private record Revised(Room room, Optional<ChainHead> head, long revision) {}
+    private record Revised(Room room, Optional<ChainHead> head, OptionalInt shard, long revision) {}
 }

@@ -215,10 +215,13 @@ final class SqliteSchema {
             "CREATE INDEX IF NOT EXISTS invitations_by_inviter ON invitations (inviter, id)",
             "CREATE INDEX IF NOT EXISTS invitations_by_expiry ON invitations (expires_at)");
 
-    /** The column that marks a room as a queue. */
-    private static final List<String> QUEUES = List.of("""
+    /** The columns that mark a room as a queue, and name the stream that its history shares. */
+    private static final List<String> QUEUES_AND_SHARDS = List.of(
+            """
             ALTER TABLE rooms ADD COLUMN queue INTEGER NOT NULL DEFAULT 0
-                CHECK (queue = 0 OR (queue = 1 AND encrypted = 1 AND history_seconds IS NOT NULL))""");
+                CHECK (queue = 0 OR (queue = 1 AND encrypted = 1 AND history_seconds IS NOT NULL))""",
+            "ALTER TABLE rooms ADD COLUMN shard INTEGER CHECK (shard >= 0)",
+            "CREATE INDEX histories_by_shard ON rooms (shard, room_id) WHERE history_seconds IS NOT NULL");
 
     private static final List<List<String>> MIGRATIONS = List.of(
             TABLES,
@@ -228,7 +231,7 @@ final class SqliteSchema {
             DELETED_ROOMS,
             FOLDED_HANDLES,
             INVITATIONS,
-            QUEUES);
+            QUEUES_AND_SHARDS);
 
     private SqliteSchema() {}
 
@@ -296,7 +299,7 @@ final class SqliteSchema {
             tables.append(", invitations (id, record) AS (SELECT NULL, NULL WHERE false)");
         }
         if (!hasColumn(session, "rooms", "queue")) {
-            roomColumns.append(", NULL AS queue");
+            roomColumns.append(", NULL AS queue, NULL AS shard");
         }
         return "WITH rooms AS (SELECT " + roomColumns + " FROM main.rooms)" + tables + " ";
     }
@@ -368,7 +371,7 @@ final class SqliteSchema {
         List<String> migration = MIGRATIONS.get(version);
         // A unibus 0.0 that ran during the upgrade may have reset the version afterwards.
         boolean applied = (migration.equals(FOLDED_HANDLES) && hasColumn(session, "users", "folded_handle"))
-                || (migration.equals(QUEUES) && hasColumn(session, "rooms", "queue"));
+                || (migration.equals(QUEUES_AND_SHARDS) && hasColumn(session, "rooms", "queue"));
         if (!applied) {
             for (String statement : migration) {
                 session.execute(statement);

@@ -93,7 +93,7 @@ public final class SqliteSnapshotTarget implements SnapshotTarget, AutoCloseable
             if (record instanceof SnapshotRecord.OfUser user) {
                 UserRows.insert(session, user.user());
             } else if (record instanceof SnapshotRecord.OfRoom room) {
-                RoomRows.insertRoom(session, room.room());
+                RoomRows.insertRoom(session, room.room(), room.shard());
                 if (room.head().isPresent()) {
                     RoomRows.setHead(session, room.room().roomId(), room.head().get());
                 }

@@ -232,8 +232,13 @@ public final class SqliteStore implements Store {
     }
 
     @Override
-    public List<Room> roomsWithHistory() {
-        return readers.read(RoomRows::withHistory);
+    public List<Room> roomsWithStreams() {
+        return readers.read(RoomRows::withStreams);
+    }
+
+    @Override
+    public boolean hasSharedHistories() {
+        return readers.read(RoomRows::hasShared);
     }
 
     @Override

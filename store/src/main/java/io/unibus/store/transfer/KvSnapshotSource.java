@@ -245,7 +245,7 @@ public final class KvSnapshotSource implements SnapshotSource {
         public Optional<SnapshotRecord> next() {
             return nextRoom()
                     .map(record -> new SnapshotRecord.OfRoom(
-                            record.room(), record.state().head()));
+                            record.room(), record.state().head(), record.state().shard()));
         }
 
         Optional<RoomRecord> nextRoom() {

@@ -23,6 +23,7 @@ import io.unibus.store.sqlite.SpillSorter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * Imports one room in steps: sealed keys and links, then the record, then the projections of the members. The record is
@@ -42,6 +43,7 @@ final class RoomImport {
     private final Runnable advance;
     private final Room room;
     private final Optional<ChainHead> head;
+    private final OptionalInt shard;
     private final Optional<RoomRecord> existing;
     /** True if the room exists with a record of another provenance, which must not be changed. */
     private final boolean isForeign;
@@ -68,6 +70,7 @@ final class RoomImport {
         this.advance = context.advance();
         this.room = source.room();
         this.head = source.head();
+        this.shard = source.shard();
         this.existing =
                 exists ? rows.find(SnapshotRows.room(room.roomId())).map(KvSnapshotSource::room) : Optional.empty();
         this.isForeign = existing.filter(record -> !ids.made(record)).isPresent();
@@ -220,11 +223,12 @@ final class RoomImport {
     }
 
     private boolean isChanged(RoomRecord old) {
-        return !old.state().equals(RoomState.of(room, old.revision(), members, head));
+        return !old.state()
+                .equals(RoomState.of(room, old.revision(), members, head).withShard(shard));
     }
 
     private RoomState state() {
-        return RoomState.of(room, 0, members, head);
+        return RoomState.of(room, 0, members, head).withShard(shard);
     }
 
     private Optional<KeySets> keySets() {

@@ -69,14 +69,14 @@ final class RoomViewTest {
     void roomHasAHistoryOnlyWhileItsRecordSaysSo() {
         applyWithHistory(1, TWO);
         applyWithHistory(2, ONE);
-        assertThat(view.withHistory()).extracting(Room::roomId).containsExactly(ONE, TWO);
+        assertThat(view.withStreams()).extracting(Room::roomId).containsExactly(ONE, TWO);
         apply(3, ONE);
-        assertThat(view.withHistory()).extracting(Room::roomId).containsExactly(TWO);
+        assertThat(view.withStreams()).extracting(Room::roomId).containsExactly(TWO);
         remove(4, TWO);
-        assertThat(view.withHistory()).isEmpty();
+        assertThat(view.withStreams()).isEmpty();
         applyWithHistory(5, ONE);
         view.clear();
-        assertThat(view.withHistory()).isEmpty();
+        assertThat(view.withStreams()).isEmpty();
     }
 
     @Test

@@ -20,6 +20,8 @@ final class EarlierSchema {
     static void takeBackToTheSecond(Path file) throws SQLException {
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
                 Statement statement = connection.createStatement()) {
+            statement.execute("DROP INDEX histories_by_shard");
+            statement.execute("ALTER TABLE rooms DROP COLUMN shard");
             statement.execute("ALTER TABLE rooms DROP COLUMN queue");
             statement.execute("DROP TABLE invitations");
             statement.execute("DROP TABLE deleted_rooms");

@@ -19,10 +19,17 @@ import java.util.List;
  * @param first the position of the oldest frame that the history still has; at most 1 if none has expired
  * @param last the last position of the whole history at the time of the request
  */
-public record HistoryPage(List<StoredFrame> frames, long through, long first, long last) {
-
+public record HistoryPage(List<StoredFrame> frames, long through, long first, long last, HistoryStorage storage) {
     public HistoryPage {
         frames = List.copyOf(frames);
+    }
+
+    public HistoryPage(List<StoredFrame> frames, long through, long first, long last) {
+        this(frames, through, first, last, HistoryStorage.OWN_STREAM);
+    }
+
+    public HistoryPage with(HistoryStorage other) {
+        return new HistoryPage(frames, through, first, last, other);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.unibus.client.internal.codec.HistoryDecoder;
 import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.HistoryStorage;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.FrameRefusedException;
@@ -22,7 +23,7 @@ final class FrameLookup {
         record Accepted(long position) implements Finding {}
 
         /** The history has nothing under the frame's id. */
-        record Absent() implements Finding {}
+        record Absent(HistoryStorage storage) implements Finding {}
 
         /** The id is spent: other bytes have it, or the frame is stored behind the end of its epoch, where nobody reads it. */
         record IdSpent() implements Finding {}
@@ -76,21 +77,21 @@ final class FrameLookup {
                     }
                 }
                 if (!page.hasMore()) {
-                    return absence(isWhole, isIdTaken, page.last() < after);
+                    return absence(isWhole, isIdTaken, page.last() < after, page.storage());
                 }
                 position = page.through();
             }
         }
     }
 
-    private static Finding absence(boolean isWhole, boolean isIdTaken, boolean isShorter) {
+    private static Finding absence(boolean isWhole, boolean isIdTaken, boolean isShorter, HistoryStorage storage) {
         if (!isWhole) {
             return new Finding.Expired();
         }
         if (isShorter) {
             return new Finding.HistoryShorter();
         }
-        return isIdTaken ? new Finding.IdSpent() : new Finding.Absent();
+        return isIdTaken ? new Finding.IdSpent() : new Finding.Absent(storage);
     }
 
     private boolean isEpochOver(HistoryDecoder decoder, StoredFrame frame) {

@@ -8,6 +8,7 @@ import io.unibus.client.internal.bus.BusLink;
 import io.unibus.client.internal.bus.BusMessage;
 import io.unibus.client.internal.codec.RoomCodec;
 import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.HistoryStorage;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
@@ -32,6 +33,13 @@ public final class HistorySender implements FrameSource {
 
     /** The time of a round trip above which a frame may have reached the server only during it. */
     private static final Duration SLOW_ROUND_TRIP = Duration.ofMillis(100);
+
+    /** The number of times that a shared history may lack a frame before the client leaves its node, which may be frozen. */
+    static final int MOST_ABSENCES = 5;
+
+    private static final String NO_SPACE =
+            "the shared histories are full (delete rooms with history, or ask the node's operator"
+                    + " to raise --shared-history-max-bytes)";
 
     private enum State {
         /** It has no frame. It must find the end of the history before it seals one. */
@@ -66,6 +74,7 @@ public final class HistorySender implements FrameSource {
     private long sentAt;
     private OptionalLong arrivedAt = OptionalLong.empty();
     private int lateAnswers;
+    private int absences;
     private boolean isTimed;
 
     /** True once the server is known to have received the outstanding frame. */
@@ -219,6 +228,7 @@ public final class HistorySender implements FrameSource {
         synchronized (this) {
             watch = new HistoryWatch();
             state = state == State.RESENDING ? State.AWAITING_RECEIPT : state;
+            absences = 0;
             if (state == State.AWAITING_RECEIPT) {
                 watchTime(RECEIPT_LIMIT);
             }
@@ -246,6 +256,7 @@ public final class HistorySender implements FrameSource {
             state = State.IDLE;
             copies = List.of();
             lateAnswers = 0;
+            absences = 0;
         }
         sender.sendAndThen(this, () -> outcome.accept(last(sent)));
     }
@@ -324,8 +335,8 @@ public final class HistorySender implements FrameSource {
             settle(sent, frame -> frame.complete(new Receipt(OptionalLong.of(accepted.position()))));
         } else if (seen.isPresent()) {
             settle(sent, frame -> frame.complete(new Receipt(seen)));
-        } else if (finding instanceof FrameLookup.Finding.Absent) {
-            sendAgain(sent, State.RESENDING);
+        } else if (finding instanceof FrameLookup.Finding.Absent absent) {
+            actOnAbsence(sent, absent.storage());
         } else if (finding instanceof FrameLookup.Finding.IdSpent) {
             sendAgain(sent, State.RESEALING);
         } else {
@@ -334,6 +345,21 @@ public final class HistorySender implements FrameSource {
                     : "the history went back";
             settle(sent, frame -> frame.failAsUnknown(why, new IOException("no receipt")));
         }
+    }
+
+    private void actOnAbsence(List<OutgoingFrame> sent, HistoryStorage storage) {
+        if (storage == HistoryStorage.SHARED_AND_FULL) { // another node may have taken a copy, and still store it
+            settle(sent, frame -> frame.failAsUnknown(NO_SPACE, new IOException("no receipt")));
+            return;
+        }
+        if (storage == HistoryStorage.SHARED && countAbsence() % MOST_ABSENCES == 0) {
+            permit.link().ifPresent(BusLink::close);
+        }
+        sendAgain(sent, State.RESENDING);
+    }
+
+    private synchronized int countAbsence() {
+        return ++absences;
     }
 
     /** Has the outstanding frame sent again. A key that has changed unnoticed may be the reason why it is not accepted. */

@@ -10,6 +10,7 @@ import io.unibus.client.internal.bus.BusMessage;
 import io.unibus.client.internal.codec.FakeCodec;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.HistoryStorage;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.runtime.ManualRuntime;
 import io.unibus.protocol.Epoch;
@@ -35,6 +36,7 @@ final class HistorySenderTest {
     private final List<Throwable> failures = new ArrayList<>();
     private final List<StoredFrame> history = new ArrayList<>();
     private long oldest = 1;
+    private HistoryStorage storage = HistoryStorage.OWN_STREAM;
     private final FrameSender sender = new FrameSender(runtime, failures::add);
     private final RoomOutbox outbox = new RoomOutbox(ROOM, 1_000, OverflowPolicy.FAIL);
     private final HistorySender lane = new HistorySender(
@@ -50,7 +52,7 @@ final class HistorySenderTest {
         List<StoredFrame> frames = history.stream()
                 .filter(frame -> frame.position() > after && frame.position() >= oldest)
                 .toList();
-        return new HistoryPage(frames, history.size(), oldest, history.size());
+        return new HistoryPage(frames, history.size(), oldest, history.size(), storage);
     }
 
     @AfterEach
@@ -121,6 +123,20 @@ final class HistorySenderTest {
 
         assertThat(permit.granted.texts()).containsExactly("1:a", "1:a");
         assertThat(idOf(1)).isEqualTo(idOf(0));
+        assertThat(receipt).isNotDone();
+    }
+
+    @Test
+    void onlyANodeThatDoesNotStoreASharedHistoryIsLeft() {
+        CompletableFuture<Receipt> receipt = publish("a");
+        for (HistoryStorage kind : List.of(HistoryStorage.OWN_STREAM, HistoryStorage.SHARED)) {
+            storage = kind;
+            for (int i = 0; i < HistorySender.MOST_ABSENCES; i++) {
+                assertThat(permit.granted.isOpen()).isTrue();
+                runtime.pass(HistorySender.RECEIPT_LIMIT);
+            }
+        }
+        assertThat(permit.granted.isOpen()).isFalse();
         assertThat(receipt).isNotDone();
     }
 

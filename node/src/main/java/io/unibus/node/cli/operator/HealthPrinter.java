@@ -34,6 +34,11 @@ final class HealthPrinter {
         out.println("Histories: " + count + ", " + whole + " with all replicas current; " + messages
                 + (messages == 1 ? " message, " : " messages, ") + size(histories.requiredLong("bytes")) + " of "
                 + size(histories.requiredLong("max_bytes")));
+        histories
+                .object("shared")
+                .ifPresent(shared -> out.println("Shared: " + shared.requiredLong("count") + " of them, in "
+                        + shared.requiredLong("streams") + " streams; " + size(shared.requiredLong("bytes")) + " of "
+                        + size(shared.requiredLong("max_bytes"))));
         List<JsonObject> shown = histories.objects("not_whole");
         if (shown.isEmpty()) {
             return;
@@ -41,7 +46,7 @@ final class HealthPrinter {
         TextTable table = new TextTable("HISTORY OF", "LEADER", "QUORUM", "REPLICAS");
         shown.forEach(history -> addRow(table, history.requiredString("room"), history));
         table.print(out);
-        if (count - whole > shown.size()) {
+        if (count - whole > shown.size() && histories.object("shared").isEmpty()) {
             out.println("and " + (count - whole - shown.size()) + " more");
         }
     }

@@ -3,6 +3,7 @@ package io.unibus.node.cli.snapshot;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.bus.PeerPause;
 import io.unibus.node.file.FileExport;
@@ -16,7 +17,6 @@ import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.node.snapshot.RecordSupport;
 import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.snapshot.FileSource;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
@@ -107,8 +107,8 @@ final class BusMigration implements MessageMigration, AutoCloseable {
                 && StoreChoice.dataDirOf(database)
                         .filter(HistoryAccount::hasFiles)
                         .isPresent();
-        if (!isSupported && (copiesFiles || rooms.hasQueues())) {
-            RecordSupport.require(cluster.connection(), rooms.hasQueues() ? RecordKind.QUEUES : RecordKind.FILES);
+        if (!isSupported && (copiesFiles || RecordSupport.neededBy(rooms).isPresent())) {
+            RecordSupport.require(cluster.connection(), RecordSupport.neededBy(rooms).orElse(RecordKind.FILES));
             isSupported = true;
         }
     }
@@ -116,7 +116,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     private void requireNoMessageIsLost(SnapshotSource rooms) {
         if (!leavesHistories
                 && leavesPeersConnected()
-                && !SnapshotHistory.policiesIn(rooms).isEmpty()) {
+                && !SnapshotHistory.placesIn(rooms).isEmpty()) {
             throw new FatalException(
                     ExitCode.CONFIGURATION,
                     "the running node is older than 0.2.0 and cannot close the connections of its peers, whose last"
@@ -136,7 +136,7 @@ final class BusMigration implements MessageMigration, AutoCloseable {
     }
 
     private void transfer(SnapshotSource records, boolean isDryRun) {
-        Map<RoomId, RoomPolicy> rooms = SnapshotHistory.policiesIn(records);
+        Map<RoomId, PlacedPolicy> rooms = SnapshotHistory.placesIn(records);
         Optional<Path> directory = StoreChoice.dataDirOf(database);
         boolean hasFiles = directory.filter(HistoryAccount::hasFiles).isPresent();
         if (rooms.isEmpty() && !hasFiles) {

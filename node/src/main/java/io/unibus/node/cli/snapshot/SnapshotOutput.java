@@ -1,9 +1,9 @@
 package io.unibus.node.cli.snapshot;
 
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.node.history.HistoryImport;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.snapshot.HistoriesAndFiles;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.ProgressListener;
@@ -23,7 +23,7 @@ record SnapshotOutput(Path file, SnapshotFile.Coding coding, HistoryOption optio
 
     /** Writes the file. If it has histories or stored files, and is not encrypted for another, reads it again and compares. */
     Written write(SnapshotSource records, HistorySnapshot messages) {
-        Map<RoomId, RoomPolicy> rooms = SnapshotHistory.policiesIn(records);
+        Map<RoomId, PlacedPolicy> rooms = SnapshotHistory.placesIn(records);
         HistorySource histories = option.isLeftOut()
                 ? HistorySource.NONE
                 : new HistoriesAndFiles(messages.of(rooms), messages.files(records, option.files()));

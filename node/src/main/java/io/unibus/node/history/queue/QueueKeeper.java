@@ -65,7 +65,7 @@ final class QueueKeeper implements AutoCloseable {
 
     private void wakeAllRepeatedly() {
         try {
-            List<Room> queues = store.roomsWithHistory().stream()
+            List<Room> queues = store.roomsWithStreams().stream()
                     .filter(room -> room.policy().isQueue())
                     .toList();
             failures.keySet().retainAll(queues.stream().map(Room::roomId).collect(Collectors.toSet()));

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * publisher, which may have the same names.
  */
 final class DirectGets {
-    private static final Pattern PRINTABLE = Pattern.compile("[!-~]{1,1024}");
-
     private final ConnectionSource connections;
     private final LongSupplier nanoTime;
 
@@ -88,9 +85,8 @@ final class DirectGets {
         if (time.isEmpty() || sequence.isEmpty()) {
             return Optional.empty();
         }
-        Optional<String> id = Optional.ofNullable(headers.getFirst("Nats-Msg-Id"))
-                .filter(text -> PRINTABLE.matcher(text).matches());
-        return Optional.of(new HistoryRecord(sequence.get(), time.get(), id, message.getData()));
+        return Optional.of(
+                new HistoryRecord(sequence.get(), time.get(), HistoryRecord.idIn(headers), message.getData()));
     }
 
     private static Optional<String> last(Headers headers, String name) {

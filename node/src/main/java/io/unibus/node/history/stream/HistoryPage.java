@@ -1,6 +1,7 @@
 package io.unibus.node.history.stream;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A page of a room's history, as one member may read it.
@@ -9,9 +10,21 @@ import java.util.List;
  * @param through the last sequence that was examined; the next page begins after it. Every record up to there that the
  *     member may read is in this page or in an earlier one
  * @param records the records in order, without those that the member cannot decrypt
+ * @param sharing empty for a room with its own stream
  */
-public record HistoryPage(HistoryRange range, long through, List<HistoryRecord> records) {
+public record HistoryPage(HistoryRange range, long through, List<HistoryRecord> records, Optional<Sharing> sharing) {
+    /** The states of a shared history. */
+    public enum Sharing {
+        OPEN,
+        /** New messages are dropped for lack of space. */
+        FULL
+    }
+
     public HistoryPage {
         records = List.copyOf(records);
+    }
+
+    public HistoryPage(HistoryRange range, long through, List<HistoryRecord> records) {
+        this(range, through, records, Optional.empty());
     }
 }

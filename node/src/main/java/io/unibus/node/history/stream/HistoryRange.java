@@ -1,5 +1,8 @@
 package io.unibus.node.history.stream;
 
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
 /**
  * The range of sequences in a history, as reported by the leader of its stream.
  *
@@ -8,4 +11,12 @@ package io.unibus.node.history.stream;
  */
 public record HistoryRange(long first, long last) {
     public static final HistoryRange EMPTY = new HistoryRange(1, 0);
+
+    /**
+     * Returns the first position of a history that may replace a lost one, as after a restore: the microseconds since 1970. It is
+     * greater than all positions of the lost history, so clients continue after the last position they know.
+     */
+    public static long firstAfterLoss() {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    }
 }

@@ -46,9 +46,14 @@ public final class HistoryReader {
      * @throws HistoryUnavailableException when the servers do not return it within the limit
      */
     public HistoryPage read(RoomId room, long after, int count, RecordVisibility visibility) {
+        return read(streams.messages(room), after, count, visibility);
+    }
+
+    /** Reads the next page of a history of either kind. */
+    public HistoryPage read(HistoryMessages messages, long after, int count, RecordVisibility visibility) {
         long deadline = nanoTime.getAsLong() + limit.toNanos();
-        HistoryRange range = streams.range(room, remaining(deadline));
-        return new Reading(room, range, after, count, visibility, deadline).page();
+        HistoryRange range = messages.range(remaining(deadline));
+        return new Reading(messages, range, after, count, visibility, deadline).page();
     }
 
     private Duration remaining(long deadline) {
@@ -62,7 +67,7 @@ public final class HistoryReader {
 
     /** Reads one page. Used by one thread. */
     private final class Reading {
-        private final RoomId room;
+        private final HistoryMessages messages;
         private final int count;
         private final RecordVisibility visibility;
         private final long deadline;
@@ -74,8 +79,14 @@ public final class HistoryReader {
         private boolean full;
         private int lost;
 
-        Reading(RoomId room, HistoryRange range, long after, int count, RecordVisibility visibility, long deadline) {
-            this.room = room;
+        Reading(
+                HistoryMessages messages,
+                HistoryRange range,
+                long after,
+                int count,
+                RecordVisibility visibility,
+                long deadline) {
+            this.messages = messages;
             this.range = range;
             this.count = count;
             this.visibility = visibility;
@@ -99,8 +110,8 @@ public final class HistoryReader {
         private void fill() {
             for (int batches = 0; !isDone() && batches < MOST_BATCHES; ) {
                 long before = next;
-                addBatch(streams.batch(
-                        room, next, Math.max(count - records.size(), LEAST_BATCH), MOST_BYTES, attemptLimit()));
+                addBatch(messages.batch(
+                        next, Math.max(count - records.size(), LEAST_BATCH), MOST_BYTES, attemptLimit()));
                 if (next > before) {
                     batches++;
                 } else if (!full) {
@@ -152,14 +163,14 @@ public final class HistoryReader {
          * replica lags behind the leader.
          */
         private void skipMissingOrPause() {
-            HistoryRange present = streams.range(room, remaining(deadline));
+            HistoryRange present = messages.range(remaining(deadline));
             if (present.first() > next) {
                 full = next > begin; // the next page then says that they have expired
                 next = full ? next : present.first();
                 range = full ? range : new HistoryRange(present.first(), Math.max(range.last(), present.first() - 1));
                 return;
             }
-            OptionalLong stored = streams.nextStored(room, next, remaining(deadline));
+            OptionalLong stored = messages.nextStored(next, remaining(deadline));
             boolean isLost = present.last() >= next && stored.orElse(present.last() + 1) > next;
             lost = isLost ? lost + 1 : 0;
             if (lost == LOST_CHECKS) {

@@ -1,7 +1,9 @@
 package io.unibus.node.history.stream;
 
+import io.nats.client.impl.Headers;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * A message in a room's history.
@@ -12,4 +14,11 @@ import java.util.Optional;
  * @param data the payload as it was published; not copied
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record HistoryRecord(long sequence, Instant time, Optional<String> id, byte[] data) {}
+public record HistoryRecord(long sequence, Instant time, Optional<String> id, byte[] data) {
+    private static final Pattern PRINTABLE = Pattern.compile("[!-~]{1,1024}");
+
+    /** Returns the id that a message with these headers has for readers. */
+    public static Optional<String> idIn(Headers headers) {
+        return Optional.ofNullable(headers.getFirst("Nats-Msg-Id")).filter(PRINTABLE.asMatchPredicate());
+    }
+}

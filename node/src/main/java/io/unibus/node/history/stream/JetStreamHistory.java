@@ -130,6 +130,11 @@ public final class JetStreamHistory implements HistoryStreams {
         return new JetStreamQueue(requests, room, limit);
     }
 
+    /** Creates any stream, unless it exists. */
+    public Creation create(StreamConfiguration stream, Duration limit) {
+        return add(limit, management -> stream);
+    }
+
     /** Creates a stream of no room as {@link #create} does. */
     public Creation createKeyed(String name, int replicas, Duration limit) {
         return add(limit, management -> KeyedStream.configuration(name, prefixOf(name), replicas));

@@ -304,16 +304,8 @@ public final class KeyedStream {
         }
     }
 
-    private interface Exchange<T> {
-        T run(StreamReplies replies) throws IOException, InterruptedException;
-    }
-
-    private <T> T exchange(Exchange<T> exchange) {
-        return requests.retryPatiently(limit.get(), (connection, attempt) -> {
-            try (StreamReplies replies = new StreamReplies(connection, attempt)) {
-                return exchange.run(replies);
-            }
-        });
+    private <T> T exchange(StreamRequests.Exchange<T> exchange) {
+        return requests.exchange(limit.get(), exchange);
     }
 
     private JsonValue parse(Message reply) throws IOException {

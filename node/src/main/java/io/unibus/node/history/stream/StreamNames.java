@@ -6,13 +6,14 @@ import io.unibus.protocol.RoomId;
 import java.util.List;
 import java.util.Optional;
 
-/** The names of streams: one for a history, a second one for a queue, and two for the files of all rooms. */
+/** The names of streams: one for a history, a second one for a queue, two for the files of all rooms, and the shards. */
 public final class StreamNames {
     public static final String FILE_RECORDS = "FILES";
     public static final String FILE_CHUNKS = "FILE_CHUNKS";
     public static final List<String> OF_FILES = List.of(FILE_CHUNKS, FILE_RECORDS);
 
     private static final String QUEUE_PREFIX = "QUEUE_";
+    private static final String SHARD_PREFIX = "SHARED_";
 
     private StreamNames() {}
 
@@ -35,6 +36,18 @@ public final class StreamNames {
     public static Optional<RoomId> queueOf(String stream) {
         return stream.startsWith(QUEUE_PREFIX)
                 ? Optional.of(new RoomId(stream.substring(QUEUE_PREFIX.length())))
+                : Optional.empty();
+    }
+
+    /** Returns the name of a stream that histories share. */
+    public static String ofShard(int shard) {
+        return SHARD_PREFIX + shard;
+    }
+
+    /** Returns the number of a shard; empty for any other stream. */
+    public static Optional<Integer> shardOf(String stream) {
+        return stream.startsWith(SHARD_PREFIX)
+                ? Optional.of(Integer.valueOf(stream.substring(SHARD_PREFIX.length())))
                 : Optional.empty();
     }
 }

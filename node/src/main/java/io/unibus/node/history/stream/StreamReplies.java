@@ -9,25 +9,29 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** An inbox for the replies to several requests that are under way at once. Used by one thread, which closes it. */
-final class StreamReplies implements AutoCloseable {
+public final class StreamReplies implements AutoCloseable {
     private final Connection connection;
     private final String inbox;
     private final Subscription replies;
     private final Duration limit;
 
     /** @param limit for each reply */
-    StreamReplies(Connection connection, Duration limit) {
+    public StreamReplies(Connection connection, Duration limit) {
         this.connection = connection;
         this.inbox = connection.createInbox();
         this.replies = connection.subscribe(inbox + ".*");
         this.limit = limit;
     }
 
-    void send(int request, String subject, @Nullable Headers headers, byte[] body) {
-        connection.publish(subject, inbox + "." + request, headers, body);
+    public String subjectOf(int request) {
+        return inbox + "." + request;
     }
 
-    Message next() throws IOException, InterruptedException {
+    public void send(int request, String subject, @Nullable Headers headers, byte[] body) {
+        connection.publish(subject, subjectOf(request), headers, body);
+    }
+
+    public Message next() throws IOException, InterruptedException {
         @Nullable Message reply = replies.nextMessage(limit);
         if (reply == null) {
             throw new IOException("the stream does not answer");

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /** Repeats requests to JetStream within a time limit, and then throws {@link HistoryUnavailableException}. Thread-safe. */
-final class StreamRequests {
+public final class StreamRequests {
     /**
      * Limits one attempt. A request that is sent while there is no leader is dropped without an answer, so a longer
      * wait is useless.
@@ -23,7 +23,7 @@ final class StreamRequests {
     private final ConnectionSource connections;
     private final LongSupplier nanoTime;
 
-    StreamRequests(ConnectionSource connections, LongSupplier nanoTime) {
+    public StreamRequests(ConnectionSource connections, LongSupplier nanoTime) {
         this.connections = connections;
         this.nanoTime = nanoTime;
     }
@@ -32,7 +32,7 @@ final class StreamRequests {
         T send(JetStreamManagement management) throws IOException, JetStreamApiException;
     }
 
-    interface Attempt<T> {
+    public interface Attempt<T> {
         /** @param limit of the attempt */
         T make(Connection connection, Duration limit) throws IOException, JetStreamApiException, InterruptedException;
     }
@@ -47,8 +47,21 @@ final class StreamRequests {
     }
 
     /** Sends a request that may take long, as a purge does. An attempt gets a third of the limit. */
-    <T> T retryPatiently(Duration limit, Attempt<T> request) {
+    public <T> T retryPatiently(Duration limit, Attempt<T> request) {
         return retry(limit, Duration.ofNanos(Math.max(ATTEMPT.toNanos(), limit.toNanos() / 3)), request);
+    }
+
+    public interface Exchange<T> {
+        T run(StreamReplies replies) throws IOException, InterruptedException;
+    }
+
+    /** Runs an exchange as {@link #retryPatiently} does, with a new inbox for each attempt. */
+    public <T> T exchange(Duration limit, Exchange<T> exchange) {
+        return retryPatiently(limit, (connection, attempt) -> {
+            try (StreamReplies replies = new StreamReplies(connection, attempt)) {
+                return exchange.run(replies);
+            }
+        });
     }
 
     private <T> T retry(Duration limit, Duration longestAttempt, Attempt<T> request) {

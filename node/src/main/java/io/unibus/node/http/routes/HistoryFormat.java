@@ -79,6 +79,9 @@ enum HistoryFormat {
         headers.put(FIRST, String.valueOf(page.range().first()));
         headers.put(LAST, String.valueOf(page.range().last()));
         headers.put(THROUGH, String.valueOf(page.through()));
+        page.sharing()
+                .ifPresent(state ->
+                        headers.put("Unibus-Shared-History", state.name().toLowerCase(Locale.ROOT)));
         return new HttpAnswer(200, mediaType, level -> bytes(page.records(), level), headers);
     }
 

@@ -1,0 +1,27 @@
+package io.unibus.node.history;
+
+import io.unibus.protocol.RoomId;
+import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.SnapshotHistory;
+import java.util.Optional;
+
+/**
+ * The histories of one kind as an import uses them. Every method throws {@link StoreUnavailableException} when the servers do not answer
+ * or refuse.
+ */
+interface HistoryCopies {
+    /** Returns the state of a history; empty if the bus has none. */
+    Optional<TransferStreams.State> state(RoomId room);
+
+    /** Returns the messages of a room up to a position. They end early if the room is deleted meanwhile. */
+    HistorySource.Messages messages(RoomId room, long last);
+
+    void delete(RoomId room);
+
+    /** Writes a history, and returns false if the room has one already. The position of an oversized message stays empty. */
+    boolean restore(SnapshotHistory history, HistorySource.Messages messages, int replicas);
+
+    /** Waits until the replicas that are online have all messages of a room, for as long as they make progress. */
+    void awaitReplicas(SnapshotHistory history);
+}

@@ -1,0 +1,190 @@
+package io.unibus.node.history.shared;
+
+import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.host.DaemonWorker;
+import io.unibus.protocol.Room;
+import io.unibus.store.RoomState;
+import io.unibus.store.Store;
+import io.unibus.store.errors.StoreException;
+import io.unibus.store.kv.Deadline;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Purges the messages that are past their room's limits, and those of deleted rooms. Every node does so, since a second purge finds
+ * nothing to do. Thread-safe; started once, closed by whoever started it.
+ */
+final class SharedKeeper implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SharedKeeper.class);
+
+    private static final long VISIT_MILLIS = 100;
+    private static final long POLL_MILLIS = 1_000;
+    private static final long RETRY_MILLIS = 3_000;
+
+    /** The delay for a history whose room is not in the store, as during an import. Its creation ends the delay. */
+    private static final long ORPHAN_MILLIS = 60_000;
+
+    /** A survey pauses this many times as long as it works. */
+    private static final int SURVEY_REST = 3;
+
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    private final Store store;
+    private final ShardStreams streams;
+    private final SharedReader reader;
+    private final SharedIndex index;
+    private final ShardWatch watch;
+    private final SharedSpace space;
+    private final LongSupplier nanoTime;
+    private final DaemonWorker workers = new DaemonWorker("shared-keeper");
+
+    SharedKeeper(
+            Store store,
+            ShardStreams streams,
+            SharedReader reader,
+            SharedIndex index,
+            ShardWatch watch,
+            SharedSpace space,
+            LongSupplier nanoTime) {
+        this.store = store;
+        this.streams = streams;
+        this.reader = reader;
+        this.index = index;
+        this.watch = watch;
+        this.space = space;
+        this.nanoTime = nanoTime;
+    }
+
+    void start() {
+        workers.setCorePoolSize(3);
+        workers.execute(() -> repeat(POLL_MILLIS, () -> {
+            watch.poll();
+            space.refresh();
+        }));
+        workers.execute(() -> repeat(VISIT_MILLIS, this::visitDue));
+        workers.execute(() -> repeat(POLL_MILLIS, () -> watch.takeMissed().forEach(this::survey)));
+    }
+
+    private void repeat(long millis, Runnable task) {
+        try {
+            task.run();
+        } catch (StoreException e) { // the store logs it
+            log.debug("the shared histories cannot be checked now: {}", e.getMessage());
+        } finally {
+            workers.after(millis, () -> repeat(millis, task));
+        }
+    }
+
+    private void visitDue() {
+        Set<Integer> silent = new HashSet<>();
+        while (!workers.isShutdown()) {
+            Optional<SharedRoom> due = index.nextDue(watch.cautiousMillis());
+            if (due.isEmpty()) {
+                return;
+            }
+            SharedRoom room = due.get();
+            if (silent.contains(room.shard()) || !visit(room, /* mustRead= */ false)) {
+                silent.add(room.shard());
+                index.postpone(room.id(), watch.cautiousMillis() + RETRY_MILLIS);
+            }
+        }
+    }
+
+    /**
+     * Reads the histories of a shard about which this node may lack something. One with a known message gets its visit when that
+     * expires. They are read in the order of their creation, which is about that of the shard's blocks.
+     */
+    private void survey(int shard) {
+        try {
+            List<SharedRoom> rooms = streams.rooms(shard, Deadline.in(LIMIT, nanoTime));
+            rooms.removeIf(room -> !store.isDeleted(room.id())
+                    && index.find(room.id())
+                            .filter(known -> known.size().messages() > 0)
+                            .isPresent());
+            Map<SharedRoom, Instant> created = new HashMap<>();
+            rooms.forEach(room -> created.put(
+                    room,
+                    store.findRoom(room.id())
+                            .map(state -> state.room().createdAt())
+                            .orElse(Instant.MAX)));
+            rooms.sort(Comparator.comparing(room -> Objects.requireNonNull(created.get(room))));
+            for (SharedRoom room : rooms) {
+                long begin = nanoTime.getAsLong();
+                if (!visit(room, /* mustRead= */ true)) {
+                    watch.missed(shard);
+                    return;
+                }
+                LockSupport.parkNanos(SURVEY_REST * (nanoTime.getAsLong() - begin));
+            }
+        } catch (HistoryUnavailableException | StoreException e) {
+            log.debug("the rooms of shared stream {} cannot be listed now: {}", shard, e.getMessage());
+            watch.missed(shard);
+        }
+    }
+
+    /** Returns false if the shard or the store does not answer. A history is deleted only if the store has a tombstone of its room. */
+    private boolean visit(SharedRoom room, boolean mustRead) {
+        Deadline deadline = Deadline.in(LIMIT, nanoTime);
+        long now = watch.cautiousMillis();
+        try {
+            Optional<Room> found = store.findRoom(room.id())
+                    .filter(state -> state.shard().isPresent())
+                    .map(RoomState::room);
+            if (found.isPresent() && (index.describe(found.get(), now) || mustRead)) {
+                reader.extent(
+                                room,
+                                found.get().policy().history().orElseThrow(),
+                                () -> Math.min(now, watch.awaitMillis(room.shard())),
+                                deadline)
+                        .ifPresentOrElse(extent -> purge(room, extent, deadline), () -> index.remove(room.id()));
+            } else if (found.isEmpty()) {
+                streams.head(room, deadline).ifPresent(head -> index.stored(room, head));
+                index.postpone(room.id(), now + ORPHAN_MILLIS);
+            }
+            // Last, since the steps above may have overwritten the notice of a deletion.
+            if (store.isDeleted(room.id())) {
+                streams.delete(room, deadline);
+                index.remove(room.id());
+                watch.changed(room.shard());
+            }
+            return true;
+        } catch (HistoryUnavailableException | StoreException e) {
+            log.debug("the history of room {} cannot be purged now: {}", room.id(), e.getMessage());
+            index.changedInStore(room.id());
+            return false;
+        }
+    }
+
+    private void purge(SharedRoom room, HistoryExtent extent, Deadline deadline) {
+        RecordMark head = extent.head();
+        if (extent.live().isEmpty() && head.isMessage()) {
+            ShardWrite marker = new ShardWrite(room, head);
+            marker.addMarker(head.position());
+            head = streams.append(marker, deadline)
+                    .orElseThrow(() -> new HistoryUnavailableException("it has a new message"));
+        }
+        RecordMark kept = extent.live().orElse(head);
+        if (kept.totalBefore() > extent.oldest().totalBefore()) {
+            streams.purge(room, kept.sequence(), deadline);
+        }
+        index.purged(room, extent.live(), head);
+        watch.changed(room.shard());
+    }
+
+    @Override
+    public void close() {
+        workers.end();
+    }
+}

@@ -1,0 +1,40 @@
+package io.unibus.node.history.shared;
+
+import io.unibus.protocol.RoomId;
+import java.util.function.LongSupplier;
+
+/** Decides what the budget of the shared streams still allows. Thread-safe. */
+final class SharedSpace {
+    /** Users near the largest count as the largest, or two of them would take turns. */
+    private static final double NEAR = 0.9;
+
+    private final SharedIndex index;
+    private final ShardWatch watch;
+    private final LongSupplier mostBytes;
+
+    private volatile long limit = Long.MAX_VALUE;
+    private volatile long largest;
+
+    /** @param mostBytes returns the budget; it may ask the store */
+    SharedSpace(SharedIndex index, ShardWatch watch, LongSupplier mostBytes) {
+        this.index = index;
+        this.watch = watch;
+        this.mostBytes = mostBytes;
+    }
+
+    /** Reads the budget and the size of the largest user again. */
+    void refresh() {
+        largest = index.mostBytesOfOwner();
+        limit = mostBytes.getAsLong();
+    }
+
+    SharedUsage usage() {
+        return new SharedUsage(index.roomsByShard(), index.messages(), watch.bytes(), limit);
+    }
+
+    boolean refusesWrites(RoomId room) {
+        SpaceLevel level = SpaceLevel.of(watch.bytes(), limit);
+        return level == SpaceLevel.NO_WRITES
+                || (level == SpaceLevel.NO_WRITES_OF_LARGEST_USER && index.bytesOfOwner(room) > NEAR * largest);
+    }
+}
