@@ -159,6 +159,12 @@
         <artifactId>httpcore5</artifactId>
         <version>5.4.3</version>
       </dependency>
+      <!-- Parses Markdown in the room page. It runs in the browser. -->
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>marked</artifactId>
+        <version>18.1.3</version>
+      </dependency>
       <!-- HTTP server of the control plane. -->
       <dependency>
         <groupId>io.undertow</groupId>

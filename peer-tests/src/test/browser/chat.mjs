@@ -56,8 +56,40 @@ async function markupStaysText(page) {
   assert.equal(await page.locator('body :is(script, b, img:not(.brand img))').count(), 0);
 }
 
+async function inputStaysWithThePrivateService(page) {
+  await see(page, '#readers', 'Private: only Bob reads this call to echo');
+  await type(page, 'a secret');
+  await see(page, '.call.done .answer', 'a secret and the rest');
+  await page.keyboard.press('Enter');
+  await page.keyboard.type('half a secret');
+  await page.keyboard.press('Escape');
+  await see(page, '#readers', 'All 3 members of team can read this');
+  assert.equal(await page.locator('#draft').inputValue(), '');
+  await press(page, 'Call echo of Bob');
+  assert.equal(await page.locator('#draft').inputValue(), 'half a secret');
+  assert.equal(await page.locator('.call').count(), 2);
+}
+
+async function keysOfAnInputMethodSendNothing(page) {
+  const browser = await page.context().newCDPSession(page);
+  const compose = (text) => browser.send('Input.imeSetComposition', { text, selectionStart: text.length, selectionEnd: text.length });
+  const handled = (key) => browser.send('Input.dispatchKeyEvent', { type: 'rawKeyDown', key, windowsVirtualKeyCode: 229 });
+  await page.locator('#draft').fill('');
+  await compose('きょう');
+  await handled('Enter');
+  await page.keyboard.insertText('今日');
+  await compose('は');
+  await page.keyboard.insertText('は');
+  await handled('Enter'); // Safari reports the key after the composition
+  await handled('Escape');
+  await page.keyboard.insertText('休み');
+  await page.keyboard.press('Enter');
+  await see(page, '.call.done .answer', '今日は休み and the rest');
+}
+
 async function jobShowsItsState(page) {
   await press(page, 'Submit count of Bob');
+  await see(page, '#readers', 'All 3 members of team can read this job for count');
   await type(page, 'four');
   await see(page, '.call.done', '4 letters');
   await see(page, '#jobs li', /count.*done/);
@@ -119,6 +151,8 @@ await withBrowser(async (open) => {
   await linkWorksOnceAndReloadsWork(page, open);
   await scrollingBackShowsOlderMessages(page);
   await markupStaysText(page);
+  await inputStaysWithThePrivateService(page);
+  await keysOfAnInputMethodSendNothing(page);
   await jobShowsItsState(page);
   await ownerInvitesAndRemoves(page);
   await otherOriginGetsNothing(page);

@@ -1,5 +1,6 @@
 package io.unibus.gateway;
 
+import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.UnibusClient;
 import io.unibus.gateway.json.JsonMap;
@@ -7,10 +8,10 @@ import io.unibus.gateway.operation.Operations;
 import io.unibus.gateway.session.ClientEvents;
 import io.unibus.gateway.session.GatewayContext;
 import io.unibus.gateway.session.GatewaySession;
+import io.unibus.gateway.session.Operation;
 import io.unibus.gateway.session.Outlet;
 import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.gateway.view.GatewayException;
-import io.unibus.protocol.RoomId;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -128,8 +129,8 @@ public final class Gateway implements AutoCloseable {
     }
 
     /** Joins the room with this subject or id once the client is connected, and throws what the client throws. */
-    public RoomId joinRoom(String room) {
-        return context.rooms().find(client(), room).id();
+    public BusRoom room(String subjectOrId) {
+        return context.rooms().find(client(), subjectOrId);
     }
 
     /** Sets whether the client stays off the bus, because its program is stopped. Has no effect before it has connected. */
@@ -145,7 +146,12 @@ public final class Gateway implements AutoCloseable {
 
     /** Opens a session, which its creator closes. */
     public GatewaySession open(Outlet outlet) {
-        GatewaySession session = new GatewaySession(context, outlet, Operations::find, sessions::remove);
+        return open(outlet, Operations::find);
+    }
+
+    /** Opens a session that finds its methods in another table. */
+    public GatewaySession open(Outlet outlet, Function<String, Operation> operations) {
+        GatewaySession session = new GatewaySession(context, outlet, operations, sessions::remove);
         sessions.add(session);
         return session;
     }

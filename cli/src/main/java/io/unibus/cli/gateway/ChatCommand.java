@@ -45,8 +45,8 @@ public final class ChatCommand extends PageCommand {
         try (Gateway gateway = Gateway.start(Version.current(), this::connect, journal::add)) {
             ChatServer chat = new ChatServer(gateway, journal);
             gateway.awaitConnection();
-            Optional<String> first =
-                    Optional.ofNullable(room).map(name -> gateway.joinRoom(name).value());
+            Optional<String> first = Optional.ofNullable(room)
+                    .map(name -> gateway.room(name).id().value());
             // The handler asks for its secrets itself, since the page's files need none.
             try (LoopbackServer server = LoopbackListener.start(address, ChatServer.LIMITS, exchange -> {}, chat)) {
                 ExitHook.during(

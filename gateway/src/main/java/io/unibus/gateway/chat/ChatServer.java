@@ -1,5 +1,6 @@
 package io.unibus.gateway.chat;
 
+import io.unibus.client.file.FileUpload;
 import io.unibus.gateway.Gateway;
 import io.unibus.gateway.loopback.Exchange;
 import io.unibus.gateway.loopback.HttpProblem;
@@ -17,7 +18,9 @@ import java.util.concurrent.ConcurrentLinkedDeque;
  */
 public final class ChatServer implements LoopbackServer.Handler {
     /** The limits of the server that this handler needs. */
-    public static final LoopbackServer.Limits LIMITS = LoopbackServer.Limits.ofBody(8 << 20);
+    public static final LoopbackServer.Limits LIMITS = LoopbackServer.Limits.ofBody(FileUpload.MAX_BYTES);
+
+    private static final int REQUEST_BYTES = 8 << 20;
 
     /** Leaves two of a browser's six connections to an origin for requests. */
     private static final int MOST_FEEDS = 4;
@@ -27,6 +30,8 @@ public final class ChatServer implements LoopbackServer.Handler {
     private final Gateway gateway;
     private final EventJournal journal;
     private final OneTimeLink link = new OneTimeLink("unibus chat");
+    private final PageDownloads downloads = new PageDownloads();
+    private final PageOperations operations = new PageOperations(downloads);
     private final Deque<PageFeed> feeds = new ConcurrentLinkedDeque<>();
 
     /** @param journal gets the events of that gateway */
@@ -52,13 +57,18 @@ public final class ChatServer implements LoopbackServer.Handler {
         } else if (route.equals("POST " + FEED)) {
             link.check(exchange);
             request(exchange);
+        } else if (route.equals("POST " + PageUpload.PATH)) {
+            link.check(exchange);
+            new PageUpload(gateway, exchange).run();
+        } else if (route.equals("GET " + PageDownloads.PATH)) {
+            downloads.serve(exchange);
         } else {
             PageFiles.serve(exchange);
         }
     }
 
     private void feed(Exchange exchange) throws IOException, InterruptedException {
-        try (PageFeed feed = new PageFeed(gateway)) {
+        try (PageFeed feed = new PageFeed(gateway, operations)) {
             synchronized (feeds) {
                 feeds.add(feed);
                 if (feeds.size() > MOST_FEEDS) {
@@ -80,6 +90,7 @@ public final class ChatServer implements LoopbackServer.Handler {
                 .filter(open -> open.name().equals(exchange.query()))
                 .findFirst()
                 .orElseThrow(() -> new HttpProblem(404, "unknown-feed", "That feed has ended: open another."));
+        exchange.limitBody(REQUEST_BYTES);
         feed.request(exchange.body().readAllBytes());
         exchange.respond(204);
     }

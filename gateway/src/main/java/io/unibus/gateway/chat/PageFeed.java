@@ -13,7 +13,6 @@ import io.unibus.gateway.view.GatewayException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -26,34 +25,17 @@ final class PageFeed implements AutoCloseable {
     private static final int MOST_QUEUED = 1024;
     private static final JsonMap DISPLACED = Json.object().with("displaced", true);
 
-    /** The methods of the gateway that the page needs. */
-    private static final Set<String> METHODS = Set.of(
-            "hello",
-            "rooms.list",
-            "rooms.join",
-            "invitations.list",
-            "members.list",
-            "members.remove",
-            "strings.create",
-            "publish",
-            "page",
-            "subscribe",
-            "presence",
-            "call",
-            "jobs.list",
-            "jobs.submit",
-            "jobs.wait",
-            "cancel");
-
     private record Line(JsonMap content, Runnable whenWritten) {}
 
     private final String name = UUID.randomUUID().toString();
     private final Inbox inbox = new Inbox();
+    private final PageOperations operations;
     private final GatewaySession session;
     private volatile boolean isDisplaced;
 
-    PageFeed(Gateway gateway) {
-        this.session = gateway.open(inbox);
+    PageFeed(Gateway gateway, PageOperations operations) {
+        this.operations = operations;
+        this.session = gateway.open(inbox, operations::find);
     }
 
     String name() {
@@ -73,7 +55,7 @@ final class PageFeed implements AutoCloseable {
         } catch (RuntimeException e) {
             throw new HttpProblem(400, "invalid-request", "The body must be an object with id, method and params.");
         }
-        if (!METHODS.contains(method)) {
+        if (!operations.has(method)) {
             throw new HttpProblem(400, "unknown-method", "The page has no such method: use `unibus gateway`.");
         }
         session.request(id, method, params, body.length);

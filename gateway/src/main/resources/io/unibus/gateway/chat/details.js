@@ -1,11 +1,14 @@
-// Shows who and what is in a room: members, services, jobs and the fingerprint.
+// Shows who and what is in a room: members, services, jobs, files and the fingerprint.
 
-import { confirmRemoval } from './dialogs.js';
-import { avatar, button, byId, counted, el, fill, time } from './dom.js';
-import { SHOWN_JOBS } from './room.js';
+import { download, safeName } from './attachment.js';
+import { confirmAction, confirmRemoval } from './dialogs.js';
+import { actionButton, avatar, button, byId, counted, el, fill, problemLine, sizeOf, time } from './dom.js';
 
 /** @import { Room, Target } from './room.js' */
-/** @import { Job, Member } from './types.js' */
+/** @import { Job, Member, StoredFile } from './types.js' */
+
+const SHOWN_JOBS = 8;
+const SHOWN_FILES = 100;
 
 /**
  * @param {Room | undefined} room
@@ -16,7 +19,7 @@ export function showDetails(room, me, choose) {
   byId('details').hidden = byId('show-details').hidden = !room?.isUsable;
   if (!room?.isUsable) return;
   const id = room.info.room_id;
-  const isOwner = room.members.some((member) => member.endpoint === me && member.role === 'owner');
+  const isOwner = room.isOwner(me);
   byId('invite').hidden = !isOwner || !room.info.encrypted;
 
   const instances = [...room.present.values()];
@@ -33,14 +36,23 @@ export function showDetails(room, me, choose) {
   byId('services-section').hidden = targets.length === 0;
   fill(byId('services'), [id, targets, members], () => targets.map((target) => serviceRow(room, target, choose)));
 
-  const rank = (/** @type {Job} */ job) => ['waiting', 'running'].indexOf(job.state);
+  const rank = (/** @type {Job} */ job) => ['waiting', 'running', 'expired', 'failed'].indexOf(job.state);
   const jobs = room.jobs.toSorted((a, b) => rank(b) - rank(a) || Date.parse(b.submitted_at) - Date.parse(a.submitted_at));
   byId('jobs-section').hidden = jobs.length === 0 && !room.jobsProblem;
   fill(byId('jobs'), [id, jobs.slice(0, SHOWN_JOBS), jobs.length, room.jobsProblem], () => [
     room.jobsProblem && el('li', 'problem', `Not up to date: ${room.jobsProblem}`),
     ...jobs.slice(0, SHOWN_JOBS).map((job) => jobRow(room, job)),
-    jobs.length > SHOWN_JOBS &&
-      el('li', 'hint', `and ${room.info.queue ? 'more jobs' : counted(jobs.length - SHOWN_JOBS, 'more job')}: unibus job list`),
+    jobs.length > SHOWN_JOBS && el('li', 'hint', `and ${counted(jobs.length - SHOWN_JOBS, 'more job')}: unibus job list`),
+  ]);
+
+  const { value, problem } = room.files.stored;
+  const count = value?.files.length ?? 0;
+  const files = value?.files.slice(-SHOWN_FILES).reverse() ?? [];
+  byId('files-section').hidden = count === 0;
+  fill(byId('files'), [id, files, count, problem, isOwner], () => [
+    problem && el('li', 'problem', `Not up to date: ${problem}`),
+    ...files.map((file) => fileRow(room, file, isOwner || file.sender === me)),
+    count > SHOWN_FILES && el('li', 'hint', `and ${counted(count - SHOWN_FILES, 'more file')}: unibus file list`),
   ]);
 
   byId('fingerprint-section').hidden = !room.fingerprint;
@@ -97,6 +109,21 @@ function jobRow(room, job) {
     'li',
     '',
     el('div', '', title, about, job.error && el('bdi', 'problem', job.error)),
-    el('span', `pill ${job.state}`, job.phase ?? job.state),
+    el('span', `pill ${job.state}`, job.state),
   );
+}
+
+/**
+ * @param {Room} room
+ * @param {StoredFile} file
+ * @param {boolean} mayDelete
+ */
+function fileRow(room, file, mayDelete) {
+  const name = safeName(file.name);
+  const problem = problemLine();
+  const save = actionButton('link', name, () => download(room, { kind: 'file', type: file.type, file }), problem, `Download ${name}`);
+  const about = el('span', 'hint', el('bdi', '', room.nameOf(file.sender)), ` · ${sizeOf(file.size)}`);
+  const remove = () =>
+    confirmAction(`Delete ${name}?`, 'Nobody can download the file afterwards.', 'Delete', () => room.files.delete(file.id));
+  return el('li', '', el('div', '', save, about, problem), mayDelete && button('quiet', 'Delete', remove, `Delete ${name}`));
 }

@@ -1,6 +1,6 @@
-// What owners do: invite and remove.
+// The dialogs that invite, remove and ask for confirmation.
 
-import { button, byId, el } from './dom.js';
+import { button, byId, el, problemLine } from './dom.js';
 import { GatewayError } from './gateway.js';
 
 /** @import { Child } from './dom.js' */
@@ -19,8 +19,7 @@ dialog.addEventListener('close', () => dialog.open || dialog.replaceChildren());
 function open(title, content, submit, action) {
   const heading = el('h2', '', title);
   heading.id = 'dialog-title';
-  const problem = el('p', 'problem');
-  problem.role = 'alert';
+  const problem = problemLine();
   const close = button('', 'Close', () => dialog.close());
   const form = el('form', '', heading, ...content, problem, el('div', 'actions', close, submit));
   form.addEventListener('submit', async (event) => {
@@ -37,6 +36,21 @@ function open(title, content, submit, action) {
   dialog.replaceChildren(form);
   if (!dialog.open) dialog.showModal();
   (form.querySelector('input, textarea') ? /** @type {HTMLElement} */ (form.querySelector('input, textarea')) : close).focus();
+}
+
+/**
+ * Asks before an action that cannot be undone.
+ * @param {string} title
+ * @param {string} effect
+ * @param {string} verb
+ * @param {() => Promise<void>} action
+ */
+export function confirmAction(title, effect, verb, action) {
+  const submit = el('button', 'danger', verb);
+  open(title, [el('p', '', effect)], submit, async () => {
+    await action();
+    if (submit.isConnected) dialog.close();
+  });
 }
 
 /** @param {Room} room */

@@ -34,6 +34,102 @@ export function button(classes, text, action, label) {
   return element;
 }
 
+/** @param {string} [text] */
+export function problemLine(text) {
+  return Object.assign(el('p', 'problem', text), { role: 'alert' });
+}
+
+/**
+ * Returns a button that keeps the focus, but ignores clicks, while its action runs.
+ * @param {string} classes
+ * @param {string} text
+ * @param {() => Promise<unknown>} action
+ * @param {HTMLElement} problem shows why the action has failed
+ * @param {string} label
+ */
+export function actionButton(classes, text, action, problem, label) {
+  const run = async () => {
+    if (element.ariaDisabled) return;
+    element.ariaDisabled = 'true';
+    problem.replaceChildren();
+    await action().catch((error) => problem.replaceChildren(error.message));
+    element.ariaDisabled = null;
+  };
+  const element = button(classes, text, run, label);
+  return element;
+}
+
+const COPIED_MS = 2_000;
+
+/**
+ * @param {() => string} text
+ * @param {string} label
+ */
+export function copyButton(text, label) {
+  const copy = async () => {
+    element.ariaLabel = element.textContent = await navigator.clipboard.writeText(text()).then(
+      () => 'Copied',
+      () => 'Not copied',
+    );
+    setTimeout(() => Object.assign(element, { textContent: 'Copy', ariaLabel: label }), COPIED_MS);
+  };
+  const element = button('quiet', 'Copy', copy, label);
+  return element;
+}
+
+/**
+ * Lets the keyboard scroll an element.
+ * @param {HTMLElement} element
+ * @param {string} label
+ */
+export function scrollable(element, label) {
+  return Object.assign(element, { tabIndex: 0, role: 'group', ariaLabel: label });
+}
+
+/** @typedef {{ room: string, job?: string, view?: 'talk' }} Route */
+
+/** @param {Route} target */
+export function route(target) {
+  return `#${new URLSearchParams(target)}`;
+}
+
+/**
+ * @param {Route} target
+ * @param {...Child} children
+ */
+export function routeLink(target, ...children) {
+  return Object.assign(el('a', '', ...children), { href: route(target) });
+}
+
+/** @type {WeakMap<object, HTMLElement>} */
+const rows = new WeakMap();
+
+/**
+ * Returns the same element for an entry each time.
+ * @param {object} entry
+ * @param {() => HTMLElement} build
+ */
+export function rowOf(entry, build) {
+  const row = rows.get(entry) ?? build();
+  rows.set(entry, row);
+  return row;
+}
+
+/**
+ * Sets the children, and leaves those alone that are in their place.
+ * @param {Element} parent
+ * @param {Element[]} wanted
+ */
+export function place(parent, wanted) {
+  const kept = new Set(wanted);
+  for (const row of [...parent.children]) if (!kept.has(row)) row.remove();
+  let next = parent.firstElementChild;
+  for (const row of wanted) {
+    if (row === next) next = row.nextElementSibling;
+    else parent.insertBefore(row, next);
+  }
+}
+
 /** @type {WeakMap<Element, string>} */
 const shown = new WeakMap();
 
@@ -49,7 +145,7 @@ export function fill(parent, state, build) {
   shown.set(parent, key);
   const focused = [...parent.querySelectorAll('a, button')].indexOf(document.activeElement ?? parent);
   parent.replaceChildren(...build().filter((child) => child !== false && child !== undefined));
-  /** @type {HTMLElement | undefined} */ (parent.querySelectorAll('a, button')[focused])?.focus();
+  /** @type {HTMLElement | undefined} */ (parent.querySelectorAll('a, button')[focused])?.focus({ preventScroll: true });
 }
 
 /**
@@ -65,12 +161,23 @@ export function avatar(name, endpoint) {
 }
 
 const CLOCK = new Intl.DateTimeFormat(undefined, { timeStyle: 'short' });
+const SECONDS = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
+const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
+
+/**
+ * Returns a time of today with its seconds, and any other with its date.
+ * @param {number | string} at
+ */
+export function moment(at) {
+  const date = new Date(at);
+  return time(date.getTime(), date.toDateString() === new Date().toDateString() ? SECONDS : DATE);
+}
 
 /** @param {number} millis */
-export function time(millis) {
+export function time(millis, format = CLOCK) {
   const date = new Date(millis);
   if (Number.isNaN(date.getTime())) return el('span', '', 'no valid time');
-  const element = el('time', '', CLOCK.format(date));
+  const element = el('time', '', format.format(date));
   element.dateTime = date.toISOString();
   element.title = date.toLocaleString();
   return element;
@@ -84,7 +191,9 @@ export function counted(count, noun) {
   return `${count.toLocaleString()} ${noun}${count === 1 ? '' : 's'}`;
 }
 
-/** @param {import('./types.js').Content} content */
-export function textOf(content) {
-  return content.text ?? `[${counted(Math.floor(((content.data ?? '').length * 3) / 4), 'byte')} of ${content.type}]`;
+/** @param {number} bytes */
+export function sizeOf(bytes) {
+  if (bytes < 1024) return counted(bytes, 'byte');
+  const power = Math.min(3, Math.floor(Math.log2(bytes) / 10));
+  return `${(bytes / 1024 ** power).toLocaleString(undefined, { maximumFractionDigits: 1 })} ${['KiB', 'MiB', 'GiB'][power - 1]}`;
 }

@@ -25,7 +25,9 @@ export class GatewayError extends Error {
 
   /** @param {unknown} thrown */
   static of(thrown) {
-    return thrown instanceof GatewayError ? thrown : new GatewayError('internal', String(thrown));
+    return thrown instanceof GatewayError
+      ? thrown
+      : new GatewayError('internal', thrown instanceof Error ? thrown.message : String(thrown));
   }
 
   /** @param {WireError} error */
@@ -147,6 +149,33 @@ export class Gateway {
       if (line.error) request?.reject(GatewayError.read(line.error));
       else request?.resolve(line.result);
     }
+  }
+
+  /**
+   * Passes a file to the gateway, which then stores it. Unlike fetch, XMLHttpRequest reports how much it has sent.
+   * @param {string} room
+   * @param {File} file
+   * @param {AbortSignal} signal
+   * @param {(stage: 'reading' | 'storing', percent: number) => void} onProgress
+   */
+  async upload(room, file, signal, onProgress) {
+    signal.throwIfAborted();
+    const request = new XMLHttpRequest();
+    const lastLine = () => JSON.parse(request.responseText.split('\n').at(-2) ?? '{}');
+    request.open('POST', `api/upload?${encodeURIComponent(JSON.stringify({ room, name: file.name, type: file.type }))}`);
+    request.setRequestHeader('Authorization', this.#headers().Authorization);
+    request.upload.onprogress = ({ loaded }) => onProgress('reading', (100 * loaded) / Math.max(1, file.size));
+    request.onprogress = () => onProgress('storing', lastLine().percent ?? 100);
+    const ended = AbortSignal.any([signal, this.#connection.signal]);
+    ended.onabort = () => request.abort();
+    await new Promise((resolve) => {
+      request.onloadend = resolve;
+      request.send(file);
+    });
+    ended.onabort = null;
+    const { result, error, detail } = lastLine();
+    if (error) throw GatewayError.read(error);
+    if (!result) throw new Error(detail ?? 'the file is a folder or cannot be read, or the page has lost unibus chat');
   }
 
   /**

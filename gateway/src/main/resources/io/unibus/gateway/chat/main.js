@@ -1,12 +1,14 @@
 // Connects the gateway, the rooms and the parts of the page.
 
+import { showComposer } from './composer.js';
 import { showDetails } from './details.js';
 import { invite } from './dialogs.js';
-import { button, byId, el, fill } from './dom.js';
+import { byId, route } from './dom.js';
+import { showUploads } from './file-input.js';
 import { Gateway, GatewayError, pause } from './gateway.js';
 import { Room } from './room.js';
+import { showStage } from './stage.js';
 import { showConnection, showHead, showRooms } from './status.js';
-import { scrollToEnd, showTimeline } from './timeline.js';
 
 /** @import { Target } from './room.js' */
 /** @import { BusEvent, Invitation, RoomInfo } from './types.js' */
@@ -16,8 +18,6 @@ const FOLLOWED_ROOMS = 20;
 const FRAME_MS = 30;
 
 const gateway = new Gateway(onFeedState, onEvent);
-const draft = /** @type {HTMLTextAreaElement} */ (byId('draft'));
-const send = /** @type {HTMLButtonElement} */ (byId('send'));
 /** @type {Map<string, Room>} */
 const rooms = new Map();
 /** @type {Room | undefined} */
@@ -41,43 +41,39 @@ function changed() {
 function show() {
   isDue = false;
   const sorted = [...rooms.values()].sort((a, b) => a.info.subject.localeCompare(b.info.subject));
-  const chosen = sorted.find((room) => room.info.room_id === fragment().get('room')) ?? current ?? (hasList ? sorted[0] : undefined);
-  if (chosen !== current) {
-    if (current) current.draft = draft.value;
-    draft.value = chosen?.draft ?? '';
-    current = chosen;
-  }
+  current = sorted.find((room) => room.info.room_id === fragment().get('room')) ?? current ?? (hasList ? sorted[0] : undefined);
+  if (current) current.wantsTalk = fragment().get('view') === 'talk';
   for (const room of sorted.filter((each) => each.isUsable).slice(0, FOLLOWED_ROOMS)) room.follow();
   current?.follow();
-  if (current?.isLoaded) current.attend();
-  if (current && !document.hidden) current.unread = 0;
+  refresh(current);
+  if (current && !current.showsJobs && !document.hidden) current.unread = 0;
   showConnection(gateway.state, isOnBus, listProblem);
   showRooms(sorted, current);
   showHead(current, hasList && sorted.length === 0);
   showDetails(current, me, aim);
-  showComposer();
-  showTimeline(current, me);
+  showComposer(current, gateway.state === 'open');
+  showUploads(current);
+  showStage(current, fragment().get('job'), me);
 }
 
-function showComposer() {
-  const target = current?.target;
-  byId('composer').hidden = !current?.isUsable;
-  send.disabled = gateway.state !== 'open' || !current?.isLoaded;
-  send.textContent = !target ? 'Send' : target.service.takes_jobs ? 'Submit' : 'Call';
-  draft.placeholder = draft.ariaLabel = target ? `Input for ${target.service.name}` : `Message ${current?.info.subject}`;
-  fill(byId('target'), target, () =>
-    target
-      ? [el('span', '', 'To ', el('code', 'name', target.service.name)), button('link', 'Back to the room', () => aim(undefined))]
-      : [],
-  );
+/** @param {Room | undefined} room the one that is shown */
+function refresh(room) {
+  if (!room?.isOpen || !room.isUsable) return;
+  room.attend();
+  room.files.refresh();
+  if (!room.showsJobs) return;
+  const jobId = fragment().get('job');
+  if (jobId) room.queue.refreshJob(jobId);
+  else room.queue.refreshOverview();
 }
 
-/** @param {Target | undefined} target */
+/** @param {Target} target */
 function aim(target) {
-  if (current) current.target = target;
+  current?.aim(target);
+  if (current?.showsJobs) location.hash = route({ room: current.info.room_id, view: 'talk' });
   showPane('talk');
-  draft.focus();
-  changed();
+  show();
+  byId('draft').focus();
 }
 
 /** @param {'talk' | 'rooms' | 'details'} pane the one that a narrow window shows */
@@ -119,7 +115,7 @@ async function list() {
   const { invitations } = await gateway.ask('invitations.list');
   for (const info of mine.rooms) {
     const room = roomOf(info);
-    if (!room.isLoaded) room.info = info;
+    if (!room.isOpen) room.info = info;
     room.invitation = invitations.find((offer) => offer.room_id === info.room_id);
     if (room.invitation) room.hasLeft = false;
   }
@@ -142,7 +138,7 @@ function onEvent(event) {
 /**
  * Repeats what no event announces, while somebody looks.
  * @param {number} millis
- * @param {() => Promise<void> | undefined} task
+ * @param {() => unknown} task
  */
 async function every(millis, task) {
   for (;;) {
@@ -151,22 +147,6 @@ async function every(millis, task) {
   }
 }
 
-byId('composer').addEventListener('submit', (event) => {
-  event.preventDefault();
-  if (!current || send.disabled || !(current.target || draft.value.trim())) return;
-  if (current.target) current.call(current.target, draft.value);
-  else current.send(draft.value);
-  current.target = undefined;
-  draft.value = '';
-  draft.focus();
-  scrollToEnd();
-});
-draft.addEventListener('keydown', (event) => {
-  if (event.key === 'Escape') aim(undefined);
-  if (event.key !== 'Enter' || event.shiftKey || event.isComposing) return;
-  event.preventDefault();
-  draft.form?.requestSubmit();
-});
 for (const pane of /** @type {const} */ (['rooms', 'details'])) {
   byId(`show-${pane}`).addEventListener('click', () => {
     showPane(byId('app').dataset.pane === pane ? 'talk' : pane);
@@ -177,13 +157,17 @@ byId('rooms').addEventListener('click', () => showPane('talk'));
 byId('invite').addEventListener('click', () => current && invite(current));
 document.addEventListener('keydown', (event) => event.key === 'Escape' && showPane('talk'));
 document.addEventListener('visibilitychange', changed);
-window.addEventListener('hashchange', () => (fragment().has('token') ? location.reload() : changed()));
+window.addEventListener('hashchange', () => (fragment().has('token') ? location.reload() : show()));
+window.addEventListener('beforeunload', (event) => {
+  if ([...rooms.values()].some((room) => [...room.files.uploads].some((upload) => !upload.problem))) event.preventDefault();
+});
 
 const rest = fragment();
 const token = rest.get('token');
 rest.delete('token');
 history.replaceState(null, '', `#${rest}`);
 gateway.run(token);
+every(1_000, () => refresh(current));
 every(2_000, () => current?.refreshJobs());
 every(10_000, () => current?.refreshMembers());
 every(15_000, relist);

@@ -1,7 +1,10 @@
 // What the page knows of one room, and what it does there. Nothing here touches the document.
 
-import { counted, textOf } from './dom.js';
+import { Answer, pieceOf } from './content.js';
+import { counted } from './dom.js';
+import { RoomFiles } from './files.js';
 import { GatewayError, pause, RETRY_MS } from './gateway.js';
+import { Queue } from './queue.js';
 
 /** @import { Gateway } from './gateway.js' */
 /** @import { BusEvent, Content, Instance, Invitation, Job, Member, Message, RoomInfo, Service } from './types.js' */
@@ -9,16 +12,12 @@ import { GatewayError, pause, RETRY_MS } from './gateway.js';
 /** @typedef {{ text: string, state: 'sending' | 'sent' | 'stored' | 'failed' | 'unknown', problem?: string }} Outgoing */
 /** @typedef {{ service: Service, endpoint: string }} Target */
 /**
- * @typedef {{ at: number, target: Target, question: string, answer: string, state: 'running' | 'done' | 'stopped' | 'failed',
- *   problem?: string, stop: AbortController }} Call
+ * @typedef {{ at: number, target: Target, question: string, answer: Answer, state: 'running' | 'done' | 'stopped' | 'failed',
+ *   problem?: string, jobId?: string, stop: AbortController }} Call
  */
 
-export const SHOWN_JOBS = 8;
-/** A queue is asked for each of these, so that many jobs of one kind hide no other. */
-const LISTED_PHASES = [['waiting', 'delayed'], ['running'], ['failed'], ['done', 'cancelled']];
 const KEPT_MESSAGES = 500;
 const KEPT_NOTICES = 200;
-const KEPT_ANSWER = 200_000;
 
 /** The errors after which nothing that the node says of a room can be trusted, each with its word. */
 const ALARMS = new Map([
@@ -41,13 +40,17 @@ export class Room {
   problem = '';
   jobsProblem = '';
   fingerprint = '';
-  draft = '';
   unread = 0;
   /** True once the client has joined it, or the user wants that: any request that names a room accepts its invitation. */
   isAccepted = false;
   hasLeft = false;
   hasOlder = false;
+  /** True once the room is verified, and its members are known. */
+  isOpen = false;
+  /** True once its messages are shown. */
   isLoaded = false;
+  /** True if the user has chosen the conversation of a queue. */
+  wantsTalk = false;
   isLoadingOlder = false;
   /** True while somebody reads older messages, which must stay then. */
   isScrolledBack = false;
@@ -69,10 +72,27 @@ export class Room {
     this.info = info;
     this.#gateway = gateway;
     this.#changed = changed;
+    this.files = new RoomFiles(this, gateway, changed);
+    this.queue = new Queue(this, changed);
   }
 
   get isUsable() {
     return this.isAccepted && !this.alarm;
+  }
+
+  get showsJobs() {
+    return this.isUsable && this.isOpen && Boolean(this.info.queue) && !this.wantsTalk;
+  }
+
+  /** @param {string} endpoint */
+  isOwner(endpoint) {
+    return this.members.some((member) => member.endpoint === endpoint && member.role === 'owner');
+  }
+
+  /** @param {Target | undefined} target */
+  aim(target) {
+    this.target = target;
+    this.#changed();
   }
 
   /** @param {string} endpoint */
@@ -98,7 +118,7 @@ export class Room {
     if (word) {
       this.alarm ??= { word, detail: error.message };
       this.#alarmed.abort();
-      for (const call of this.calls) call.stop.abort();
+      for (const task of [...this.calls, ...this.files.uploads]) task.stop.abort();
     }
     if (error.code === 'removed') this.#leave();
   }
@@ -119,48 +139,61 @@ export class Room {
    * Runs a stream again and again while the room is usable, unless it runs already.
    * @param {string} name
    * @param {() => Promise<unknown>} stream
+   * @param {() => boolean} isWanted
    */
-  async #keep(name, stream) {
+  async #keep(name, stream, isWanted = () => true) {
     if (this.#running.has(name)) return;
     this.#running.add(name);
-    while (this.isUsable) {
+    while (this.isUsable && isWanted()) {
       await stream().catch((error) => {
         if (name === 'messages') this.problem = error.code === 'gateway-lost' ? '' : error.message;
         this.#changed();
       });
-      await pause(RETRY_MS);
+      if (isWanted()) await pause(RETRY_MS);
     }
     this.#running.delete(name);
   }
 
-  /** Loads the last messages, and goes on after the last one seen whenever the stream breaks. */
+  /** Opens the room. The messages of a queue lie among all its jobs, so they are read only on demand. */
   follow() {
-    this.#keep('messages', async () => {
-      this.info = await this.ask('rooms.join');
-      await this.#loadMembers();
-      if (this.info.history && !this.isLoaded) {
-        const page = await this.ask('page');
-        this.#prepend(page);
-        this.#newest = page.messages.at(-1)?.cursor;
-      } else if (this.isLoaded && !this.info.history) {
-        this.#note(Date.now(), 'The page was cut off. What was said meanwhile is not shown: this room has no history.', 'warning');
-      }
-      this.isLoaded ||= Boolean(this.info.history);
-      const after = this.#newest;
-      const onOpen = () => {
-        this.isLoaded = true;
-        this.problem = '';
-        this.#changed();
-      };
-      const start = after ? { after } : { from: this.info.history ? 'beginning' : 'now' };
-      await this.ask('subscribe', start, { onOpen, signal: this.#alarmed.signal, onItem: (message) => this.#receive(message) });
-    });
+    this.#keep(
+      'messages',
+      () => this.#readMessages(),
+      () => !this.showsJobs,
+    );
+  }
+
+  /** Loads the last messages, and goes on after the last one seen whenever the stream breaks. */
+  async #readMessages() {
+    this.info = await this.ask('rooms.join');
+    await this.#loadMembers();
+    this.isOpen = true;
+    if (this.showsJobs) {
+      this.problem = '';
+      return;
+    }
+    if (this.info.history && !this.isLoaded) {
+      const page = await this.ask('page');
+      this.#prepend(page);
+      this.#newest = page.messages.at(-1)?.cursor;
+    } else if (this.isLoaded && !this.info.history) {
+      this.#note(Date.now(), 'The page was cut off. What was said meanwhile is not shown: this room has no history.', 'warning');
+    }
+    this.isLoaded ||= Boolean(this.info.history);
+    const after = this.#newest;
+    const onOpen = () => {
+      this.isLoaded = true;
+      this.problem = '';
+      this.#changed();
+    };
+    const start = after ? { after } : { from: this.info.history ? 'beginning' : 'now' };
+    await this.ask('subscribe', start, { onOpen, signal: this.#alarmed.signal, onItem: (message) => this.#receive(message) });
   }
 
   /** Learns who is present, and so tells the others that this person is. */
   attend() {
     this.#keep('presence', async () => {
-      if (!this.isLoaded || !this.info.encrypted) return;
+      if (!this.info.encrypted) return;
       /** @param {{ kind: string, instance: Instance }} change */
       const onItem = ({ kind, instance }) => {
         if (kind === 'went') this.present.delete(instance.id);
@@ -178,6 +211,7 @@ export class Room {
     if (echoed >= 0) this.outgoing.splice(echoed, 1);
     else this.unread++;
     this.messages.push(message);
+    if (message.file) this.files.stored.outdate();
     if (this.messages.length > KEPT_MESSAGES * (this.isScrolledBack ? 10 : 1)) {
       this.messages = this.messages.slice(-KEPT_MESSAGES);
       this.#oldest = this.messages[0]?.cursor;
@@ -222,17 +256,14 @@ export class Room {
 
   /** Reads members and fingerprint anew; a rekey changes that without an event. Failures wait for the next time. */
   async refreshMembers() {
-    if (this.isUsable && this.isLoaded) await this.#loadMembers().catch(() => {});
+    if (this.isUsable && this.isOpen) await this.#loadMembers().catch(() => {});
   }
 
+  /** Lists the jobs of a room with history. A queue has its own view. */
   async refreshJobs() {
-    if (!this.isUsable || !this.isLoaded || !this.info.history || !this.info.encrypted) return;
+    if (!this.isUsable || !this.isLoaded || !this.info.history || !this.info.encrypted || this.info.queue) return;
     try {
-      const queries = this.info.queue ? LISTED_PHASES.map((phases) => ({ phases, limit: SHOWN_JOBS + 1 })) : [{}];
-      /** @type {Map<string, Job>} a job may move on between two queries */
-      const jobs = new Map();
-      for (const query of queries) for (const job of (await this.ask('jobs.list', query)).jobs) jobs.set(job.id, job);
-      this.jobs = [...jobs.values()];
+      this.jobs = (await this.ask('jobs.list')).jobs;
       this.jobsProblem = '';
     } catch (thrown) {
       this.jobsProblem = GatewayError.of(thrown).message;
@@ -263,24 +294,30 @@ export class Room {
    */
   async call(target, question) {
     /** @type {Call} */
-    const call = { at: Date.now(), target, question, answer: '', state: 'running', stop: new AbortController() };
+    const call = { at: Date.now(), target, question, answer: new Answer(), state: 'running', stop: new AbortController() };
     this.calls.push(call);
     this.#changed();
     const params = { service: target.service.name, text: question };
     const signal = call.stop.signal;
     /** @param {Content} part */
     const onItem = (part) => {
-      call.answer += textOf(part);
-      if (call.answer.length > KEPT_ANSWER) call.answer = `…${call.answer.slice(-KEPT_ANSWER / 2)}`;
+      if (signal.aborted) return;
+      call.answer.add(part);
+      if (call.answer.isTooLarge) {
+        call.problem = 'The answer is too large for this page. Use unibus call.';
+        call.stop.abort();
+      }
       this.#changed();
     };
     try {
       if (target.service.takes_jobs) {
         const { id } = await this.ask('jobs.submit', params);
+        call.jobId = id;
         signal.throwIfAborted();
-        onItem(await this.ask('jobs.wait', { id }, { signal }));
+        call.answer.pieces.push(pieceOf(await this.ask('jobs.wait', { id, takes_files: true }, { signal })));
       } else {
         await this.ask('call', { ...params, workers: [target.endpoint], timeout_ms: 0 }, { onItem, signal });
+        signal.throwIfAborted();
       }
       call.state = 'done';
     } catch (thrown) {

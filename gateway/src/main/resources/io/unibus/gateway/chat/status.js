@@ -1,6 +1,6 @@
 // Shows the state of things: the list of rooms, the head of one, lost connections and alarms.
 
-import { button, byId, counted, el, fill } from './dom.js';
+import { button, byId, counted, el, fill, routeLink } from './dom.js';
 
 /** @import { FeedState } from './gateway.js' */
 /** @import { Room } from './room.js' */
@@ -48,8 +48,7 @@ export function showRooms(rooms, current) {
   }));
   fill(byId('rooms'), entries, () =>
     entries.map(({ id, subject, isCurrent, badge }) => {
-      const link = el('a', '', el('span', '', subject), badge && el('span', `pill ${badge[0]}`, badge[1]));
-      link.href = `#${new URLSearchParams({ room: id })}`;
+      const link = routeLink({ room: id }, el('span', '', subject), badge && el('span', `pill ${badge[0]}`, badge[1]));
       if (isCurrent) link.ariaCurrent = 'page';
       return el('li', '', link);
     }),
@@ -99,7 +98,7 @@ function span(millis) {
  */
 export function showHead(room, hasNoRooms) {
   fill(byId('subject'), room?.info.subject, () => [room?.info.subject ?? 'unibus chat']);
-  const verified = room?.isLoaded && room.isUsable ? room.info : undefined;
+  const verified = room?.isOpen && room.isUsable ? room.info : undefined;
   fill(byId('traits'), [verified, room?.problem], () => [
     verified &&
       (verified.encrypted

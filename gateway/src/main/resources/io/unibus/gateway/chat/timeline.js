@@ -1,45 +1,24 @@
 // Shows the conversation: messages, the lines between them, and calls. Rows are kept, so that selection and scrolling stay.
 
-import { avatar, button, byId, counted, el, fill, textOf, time } from './dom.js';
+import { pieceOf } from './content.js';
+import { contentView, showAnswer, textView } from './content-view.js';
+import { avatar, button, byId, el, fill, place, routeLink, rowOf, time } from './dom.js';
 
 /** @import { Call, Notice, Outgoing, Room } from './room.js' */
 /** @import { Message } from './types.js' */
 
 const NEAR_PX = 80;
 const GROUP_MS = 5 * 60_000;
-const SHOWN_CHARACTERS = 4_000;
 const DAY = new Intl.DateTimeFormat(undefined, { dateStyle: 'full' });
 const OUTGOING = { sending: 'sending…', sent: '✓ sent', stored: '✓ stored', failed: '✕ not sent', unknown: '? perhaps not sent' };
 const CALLS = { running: 'answering…', done: '✓ done', stopped: 'stopped', failed: '✕ failed' };
 
 const scroller = byId('scroller');
 const list = byId('timeline');
-/** @type {WeakMap<object, HTMLElement>} */
-const rows = new WeakMap();
 /** @type {Map<string, HTMLElement>} */
 const days = new Map();
 /** @type {Room | undefined} */
 let shownRoom;
-
-/**
- * @param {object} entry
- * @param {() => HTMLElement} build
- */
-function rowOf(entry, build) {
-  const row = rows.get(entry) ?? build();
-  rows.set(entry, row);
-  return row;
-}
-
-/** @param {string} text */
-function body(text) {
-  const element = el('p', 'text', text.slice(0, SHOWN_CHARACTERS));
-  element.dir = 'auto';
-  if (text.length > SHOWN_CHARACTERS) {
-    element.append(button('link', `… show all ${counted(text.length, 'character')}`, () => element.replaceChildren(text)));
-  }
-  return element;
-}
 
 /**
  * @param {Room} room
@@ -55,7 +34,7 @@ function messageRow(room, message, me) {
     const isMine = message.mine || sender === me;
     const state = isMine && el('span', 'state', OUTGOING[message.cursor ? 'stored' : 'sent']);
     const head = el('div', 'head', author, isMine && el('span', 'tag', 'you'), time(Date.parse(message.sent_at)));
-    return el('article', 'message', avatar(sender ? name : '?', sender ?? ''), head, body(textOf(message)), state);
+    return el('article', 'message', avatar(sender ? name : '?', sender ?? ''), head, contentView(room, pieceOf(message)), state);
   });
 }
 
@@ -70,7 +49,7 @@ function outgoingRow(room, sent, me) {
   fill(row, sent.state, () => [
     avatar(room.nameOf(me), me),
     el('div', 'head', el('bdi', 'name', room.nameOf(me)), el('span', 'tag', 'you')),
-    body(sent.text),
+    textView(sent.text),
     el('span', 'state', OUTGOING[sent.state]),
     sent.problem && el('p', 'problem', sent.problem),
   ]);
@@ -93,19 +72,29 @@ function noticeRow(room, notice) {
  * @param {Call} call
  */
 function callRow(room, call) {
-  const row = rowOf(call, () => el('article', '', el('div', 'head'), body(call.question), el('pre', 'answer'), el('p', 'problem')));
+  const row = rowOf(call, () =>
+    el(
+      'article',
+      '',
+      el('div', 'head'),
+      Object.assign(el('p', 'question', call.question), { dir: 'auto' }),
+      el('div', 'answer'),
+      el('p', 'problem'),
+    ),
+  );
   const [head, , answer, problem] = /** @type {[Element, Element, Element, Element]} */ (/** @type {unknown} */ (row.children));
   const { service, endpoint } = call.target;
   const isRunning = call.state === 'running';
   row.className = `call ${call.state}`;
   row.ariaBusy = String(isRunning);
-  fill(head, call.state, () => [
+  const job = () => (room.info.queue && call.jobId ? routeLink({ room: room.info.room_id, job: call.jobId }, 'Open the job') : 'a job');
+  fill(head, [call.state, call.jobId], () => [
     el('code', 'name', service.name),
-    el('span', 'hint', ...(service.takes_jobs ? ['a job'] : ['of ', el('bdi', '', room.nameOf(endpoint)), ' · private'])),
+    el('span', 'hint', ...(service.takes_jobs ? [job()] : ['of ', el('bdi', '', room.nameOf(endpoint)), ' · private'])),
     el('span', 'state', CALLS[call.state]),
     isRunning && button('', service.takes_jobs ? 'Stop waiting' : 'Stop', () => call.stop.abort()),
   ]);
-  fill(answer, call.answer, () => [call.answer]);
+  showAnswer(answer, room, call);
   fill(problem, call.problem, () => [call.problem]);
   return row;
 }
@@ -150,17 +139,6 @@ function arrange(room, me) {
   return [...arranged, ...others.map((other) => other.row), ...room.outgoing.map((sent) => outgoingRow(room, sent, me))];
 }
 
-/** @param {HTMLElement[]} wanted */
-function place(wanted) {
-  const kept = new Set(/** @type {Element[]} */ (wanted));
-  for (const row of [...list.children]) if (!kept.has(row)) row.remove();
-  let next = list.firstElementChild;
-  for (const row of wanted) {
-    if (row === next) next = row.nextElementSibling;
-    else list.insertBefore(row, next);
-  }
-}
-
 /**
  * @param {Room | undefined} room
  * @param {string} me
@@ -173,7 +151,7 @@ export function showTimeline(room, me) {
   const isLive = room === shownRoom && anchor !== null && !room?.isScrolledBack;
   shownRoom = room;
   list.ariaLive = isLive ? 'polite' : 'off'; // a screen reader reads what is new, not a page of the past
-  place(room ? arrange(room, me) : []);
+  place(list, room ? arrange(room, me) : []);
   if (!room?.isScrolledBack) scrollToEnd();
   else if (anchor?.isConnected) scroller.scrollTop += anchor.getBoundingClientRect().top - anchorTop;
   lastTop = scroller.scrollTop;
@@ -184,7 +162,11 @@ let lastTop = 0;
 
 /** Notes where the reader has scrolled to. A row that grows or a window that shrinks is no scrolling. */
 function trackScrolling() {
-  if (!shownRoom || scroller.scrollTop === lastTop) return;
+  if (scroller.scrollTop !== lastTop) notePosition();
+}
+
+function notePosition() {
+  if (!shownRoom) return;
   lastTop = scroller.scrollTop;
   shownRoom.isScrolledBack = scroller.scrollHeight - scroller.scrollTop - scroller.clientHeight > NEAR_PX;
   byId('newest').hidden = !shownRoom.isScrolledBack;
@@ -201,5 +183,8 @@ scroller.addEventListener('scroll', () => {
   trackScrolling();
   if (scroller.scrollTop < NEAR_PX) shownRoom?.loadOlder();
 });
-new ResizeObserver(() => shownRoom?.isScrolledBack || scrollToEnd()).observe(scroller);
+list.addEventListener('click', notePosition); // what the reader unfolds stays in view
+const resizes = new ResizeObserver(() => shownRoom?.isScrolledBack || scrollToEnd());
+resizes.observe(scroller);
+resizes.observe(list); // pictures and long answers grow by themselves
 byId('newest').addEventListener('click', scrollToEnd);

@@ -1,7 +1,9 @@
-// The values of gateway/PROTOCOL.md, as far as the page reads them.
+// The values of gateway/PROTOCOL.md and of PageOperations.java, as far as the page reads them.
 
 /**
- * @typedef {{ type: string, text?: string, data?: string }} Content
+ * @typedef {{ type: string, text?: string, data?: string, file?: FileReference }} Content
+ * @typedef {{ id: string, size: number, name?: string, type?: string }} FileReference
+ * @typedef {Required<FileReference> & { sender: string }} StoredFile
  * @typedef {{ room_id: string, subject: string, role?: string, encrypted?: boolean, queue?: boolean,
  *   history?: { max_age_ms: number } }} RoomInfo
  * @typedef {{ endpoint: string, role: string, name?: string, revoked?: boolean }} Member
@@ -9,7 +11,15 @@
  * @typedef {{ name: string, description: string, takes_jobs: boolean }} Service
  * @typedef {{ id: string, endpoint: string, name?: string, services: Service[] }} Instance
  * @typedef {{ id: string, service: string, key?: string, state: string, attempts: number, max_attempts: number, submitted_at: string,
- *   submitter: string, phase?: string, worker?: string, error?: string }} Job
+ *   submitter: string, phase?: string, worker?: string, error?: string, priority?: number, group?: string, schedule?: string,
+ *   due_at?: string, ended_at?: string, cancelling?: boolean, progress?: string, steps?: string[], errors?: FailedAttempt[] }} Job
+ * @typedef {{ attempt: number, failed_at: string, code: string, message: string }} FailedAttempt
+ * @typedef {Content & { headers: Record<string, string> }} JobContent
+ * @typedef {{ service: string, waiting: number, delayed: number, running: number, failed: number, done_total: number,
+ *   cancelled_total: number, oldest_waiting_at?: string }} ServiceStats
+ * @typedef {{ services: ServiceStats[], fullness: number }} QueueStats
+ * @typedef {{ name: string, cron: string, zone: string, service: string, next_at: string }} Schedule
+ * @typedef {{ at: number, phase: string }} Ending
  * @typedef {{ room_id: string, subject: string, author?: string, members: Member[] }} Invitation
  * @typedef {{ message: string, data: { code: string } }} WireError
  * @typedef {{ kind: string, number: number, at: string, room_id?: string, subject?: string,

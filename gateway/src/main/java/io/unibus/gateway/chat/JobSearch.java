@@ -1,0 +1,121 @@
+package io.unibus.gateway.chat;
+
+import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobPhase;
+import io.unibus.client.job.JobQueue;
+import io.unibus.gateway.json.Json;
+import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.GatewayException;
+import io.unibus.gateway.view.JobViews;
+import io.unibus.gateway.view.JsonViews;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds one page of a queue's jobs, so that the browser never gets them all. Failed jobs come first, the latest first. Running, waiting
+ * and delayed jobs follow, oldest first, and then the done and cancelled ones, the latest first.
+ *
+ * @param phase empty for all, like the service and the text
+ * @param text in lower case; the beginning of an id, or a part of a key, a group, a schedule or an error
+ * @param depth the number of done and cancelled jobs to look at, since older ones must be read from a node
+ */
+record JobSearch(String phase, String service, String text, int offset, int limit, int depth) {
+    private static final int MOST_LISTED = 100;
+    private static final int MOST_SKIPPED = 10_000_000;
+    private static final int MOST_DEPTH = 100_000;
+
+    static JobSearch read(JsonMap params) {
+        return new JobSearch(
+                params.text("phase").orElse(""),
+                params.text("service").orElse(""),
+                params.text("text").orElse("").strip().toLowerCase(Locale.ROOT),
+                count(params, "offset", MOST_SKIPPED),
+                count(params, "limit", MOST_LISTED),
+                count(params, "depth", MOST_DEPTH));
+    }
+
+    private static int count(JsonMap params, String name, int most) {
+        long count = params.requiredInteger(name);
+        if (count < 0 || count > most) {
+            throw GatewayException.invalidParams("the field " + name + " must be from 0 to " + most);
+        }
+        return (int) count;
+    }
+
+    /** Returns {@code jobs}, whether {@code more} follow, and whether the depth has made the search {@code partial}. */
+    JsonMap run(JobQueue queue) {
+        List<JobDetails> found = new ArrayList<>();
+        if (wants(JobPhase.FAILED)) {
+            collect(
+                    queue.list(Set.of(JobPhase.FAILED), Integer.MAX_VALUE).stream()
+                            .sorted(JobEndings.LATEST_FIRST)
+                            .toList(),
+                    found);
+        }
+        boolean isFiltered = !service.isEmpty() || !text.isEmpty();
+        for (JobPhase open : List.of(JobPhase.RUNNING, JobPhase.WAITING, JobPhase.DELAYED)) {
+            if (wants(open) && missing(found) > 0) {
+                collect(queue.list(Set.of(open), isFiltered ? Integer.MAX_VALUE : offset + limit + 1), found);
+            }
+        }
+        boolean isPartial = false;
+        if (JobEndings.FINAL.stream().anyMatch(this::wants) && missing(found) > 0) {
+            List<JobDetails> ended = queue.list(JobEndings.FINAL, depth);
+            collect(ended, found);
+            isPartial = ended.size() == depth && missing(found) > 0;
+        }
+        return Json.object()
+                .with(
+                        "jobs",
+                        JsonViews.list(found.stream().skip(offset).limit(limit).toList(), JobSearch::row))
+                .with("more", missing(found) == 0)
+                .with("partial", isPartial);
+    }
+
+    /** Counts one job beyond the page, which shows that more follow. */
+    private int missing(List<JobDetails> found) {
+        return offset + limit + 1 - found.size();
+    }
+
+    /** Adds the matches. A job that has moved on between two lists is added once. */
+    private void collect(List<JobDetails> jobs, List<JobDetails> found) {
+        Set<String> ids = found.stream().map(job -> job.info().id()).collect(Collectors.toSet());
+        jobs.stream()
+                .filter(job -> matches(job) && !ids.contains(job.info().id()))
+                .limit(missing(found))
+                .forEach(found::add);
+    }
+
+    private boolean wants(JobPhase candidate) {
+        return phase.isEmpty() || candidate.name().equalsIgnoreCase(phase);
+    }
+
+    private boolean matches(JobDetails job) {
+        return wants(job.phase())
+                && (service.isEmpty() || service.equals(job.info().service()))
+                && mentionsText(job);
+    }
+
+    private boolean mentionsText(JobDetails job) {
+        return job.info().id().startsWith(text)
+                || hasText(job.info().key().orElse(""))
+                || hasText(job.group().orElse(""))
+                || hasText(job.schedule().orElse(""))
+                || job.errors().stream().anyMatch(error -> hasText(error.code()) || hasText(error.text()));
+    }
+
+    private boolean hasText(String value) {
+        return value.toLowerCase(Locale.ROOT).contains(text);
+    }
+
+    /** Returns a job without its steps, and with only its last error. */
+    private static Json row(JobDetails job) {
+        JsonMap view = JobViews.job(job);
+        List<Json> errors = view.array("errors");
+        return view.without("steps")
+                .with("errors", Json.array(errors.subList(Math.max(0, errors.size() - 1), errors.size())));
+    }
+}

@@ -1,0 +1,58 @@
+// Chooses the view for each piece of content.
+
+import { attachment } from './attachment.js';
+import { bytesPiece } from './content.js';
+import { el, fill, sizeOf } from './dom.js';
+import { codeBlock } from './markdown.js';
+import { TextView } from './text-view.js';
+
+/** @import { Piece } from './content.js' */
+/** @import { Call, Room } from './room.js' */
+
+const SHOWN_CHARACTERS = 8_000;
+/** Longer data is offered as a download. */
+const MOST_CODE_CHARACTERS = 200_000;
+
+/** @param {string} text */
+export function textView(text) {
+  const view = new TextView(SHOWN_CHARACTERS);
+  view.show(text);
+  return view.element;
+}
+
+/**
+ * @param {Room} room
+ * @param {Piece} piece
+ */
+export function contentView(room, piece) {
+  if (piece.kind === 'bytes' || piece.kind === 'file') return attachment(room, piece);
+  if (piece.kind === 'markdown') return textView(piece.text);
+  if (piece.text.length <= MOST_CODE_CHARACTERS) return codeBlock(piece.text, piece.type);
+  return attachment(room, bytesPiece(piece));
+}
+
+/** @type {WeakMap<Piece, TextView>} */
+const growing = new WeakMap();
+
+/**
+ * Shows an answer as far as it has come. Bytes are offered only when they are complete.
+ * @param {Element} parent
+ * @param {Room} room
+ * @param {Call} call
+ */
+export function showAnswer(parent, room, { answer, state }) {
+  answer.pieces.forEach((piece, index) => {
+    const slot = parent.children[index] ?? parent.appendChild(el('div', ''));
+    if (piece.kind === 'markdown') {
+      const view = growing.get(piece) ?? new TextView(Infinity);
+      growing.set(piece, view);
+      view.show(piece.text);
+      fill(slot, piece.kind, () => [view.element]);
+    } else if (piece.kind === 'bytes' && state !== 'done' && piece === answer.pieces.at(-1)) {
+      const words = `${sizeOf(piece.size)} of ${piece.type}, ${state === 'running' ? 'so far' : 'incomplete'}`;
+      fill(slot, words, () => [el('p', 'hint', words)]);
+    } else {
+      fill(slot, [piece.kind, piece.kind === 'code' && piece.text.length], () => [contentView(room, piece)]);
+    }
+  });
+}

@@ -1,0 +1,134 @@
+// Shows one job of a queue, and what a member may do with it.
+
+import { pieceOf } from './content.js';
+import { contentView } from './content-view.js';
+import { confirmAction } from './dialogs.js';
+import { actionButton, button, byId, el, fill, moment, route, routeLink } from './dom.js';
+
+/** @import { Child } from './dom.js' */
+/** @import { Poll } from './poll.js' */
+/** @import { Room } from './room.js' */
+/** @import { Content, FailedAttempt, Job } from './types.js' */
+
+/** @param {Job} job */
+export const shortId = (job) => job.id.slice(0, 8);
+
+/** @param {Job} job */
+export function phasePill(job) {
+  const phase = job.phase ?? job.state;
+  return el('span', `pill ${phase}`, job.cancelling && phase === 'running' ? 'cancelling' : phase);
+}
+
+/**
+ * Returns the buttons for a job, the most useful first. Only its submitter and the owners get any.
+ * @param {Room} room
+ * @param {Job} job
+ * @param {string} me
+ * @param {HTMLElement} problem shows a refusal
+ */
+export function jobActions(room, job, me, problem) {
+  if (job.submitter !== me && !room.isOwner(me)) return [];
+  const name = job.key ?? shortId(job);
+  /** @type {(verb: string, effect: string, action: () => Promise<void>) => HTMLElement} */
+  const confirmed = (verb, effect, action) =>
+    button('', verb, () => confirmAction(`${verb} the job ${name}?`, effect, `${verb} the job`, action), `${verb} ${name}`);
+  if (job.phase === 'failed') {
+    return [
+      actionButton('', 'Retry', () => room.queue.change('retry', job.id), problem, `Retry ${name}`),
+      confirmed('Forget', 'The job and its errors are removed, and its key becomes free.', async () => {
+        await room.queue.change('forget', job.id);
+        location.hash = route({ room: room.info.room_id });
+      }),
+    ];
+  }
+  if (!['waiting', 'running'].includes(job.state) || job.cancelling) return [];
+  return [
+    confirmed('Cancel', 'A running handler is told to stop. A cancelled job cannot be retried.', () => room.queue.change('cancel', job.id)),
+  ];
+}
+
+/**
+ * @param {Room} room
+ * @param {string} id
+ * @param {string} me
+ */
+export function showJob(room, id, me) {
+  const { queue, info } = room;
+  const job = queue.job.isAnswered ? queue.job.value : undefined;
+  const problem = queue.job.isAnswered && queue.job.problem;
+  fill(byId('job-back'), info.room_id, () => [routeLink({ room: info.room_id }, '← All jobs')]);
+  fill(byId('job-problem'), [id, problem], () => [problem && `The job could not be read: ${problem}`]);
+  const state = [job?.id, job?.phase, job?.cancelling];
+  fill(byId('job-title'), state, () =>
+    job ? [el('code', '', job.service), ' ', el('bdi', '', job.key ?? shortId(job)), ' ', phasePill(job)] : ['Job'],
+  );
+  fill(byId('job-actions'), [state, room.isOwner(me)], () => (job ? jobActions(room, job, me, byId('job-problem')) : []));
+  const facts = job && { ...job, progress: undefined, steps: undefined };
+  fill(byId('job-facts'), facts, () => (job ? factsOf(room, job) : []));
+  const { errors = [], steps = [], progress } = job ?? {};
+  section('errors', errors.length > 0 && errors, () => [el('ul', '', ...errors.toReversed().map(errorRow))]);
+  section('progress', progress, () => [el('bdi', '', progress)]);
+  section('steps', steps.length > 0 && steps, () => [el('ol', '', ...steps.map((step) => el('li', '', el('bdi', '', step))))]);
+  contentSection('content', room, job, queue.content);
+  const headers = Object.entries((job && queue.content.isAnswered && queue.content.value?.headers) || {});
+  section('headers', headers.length > 0 && headers, () => [el('dl', '', ...headers.map(fact))]);
+  contentSection('result', room, job?.state === 'done' ? job : undefined, queue.result);
+}
+
+/**
+ * @param {string} name
+ * @param {unknown} state without it, the section is empty
+ * @param {() => Child[]} build
+ */
+function section(name, state, build) {
+  fill(byId(`job-${name}`), state, () => (state ? [el('h3', '', name), ...build()] : []));
+}
+
+/**
+ * @param {'content' | 'result'} name
+ * @param {Room} room
+ * @param {Job | undefined} job
+ * @param {Pick<Poll<object, Content>, 'isAnswered' | 'problem' | 'value'>} poll
+ */
+function contentSection(name, room, job, { isAnswered, problem, value }) {
+  section(name, job && [job.id, isAnswered, problem], () => {
+    if (!isAnswered || !value) return [el('p', 'hint', isAnswered ? `Not available: ${problem}` : 'Loading…')];
+    if (!value.file && !value.text && !value.data) return [el('p', 'hint', 'Empty')];
+    const piece = pieceOf(value);
+    return [contentView(room, name === 'content' && piece.kind === 'markdown' ? { ...piece, kind: 'code' } : piece)];
+  });
+}
+
+/** @param {[string, Child]} entry */
+function fact([name, value]) {
+  return el('div', '', el('dt', 'hint', name), el('dd', '', value));
+}
+
+/**
+ * @param {Room} room
+ * @param {Job} job
+ */
+function factsOf(room, job) {
+  const facts = {
+    Attempts: `${job.attempts} of ${job.max_attempts}`,
+    Submitter: room.nameOf(job.submitter),
+    Worker: job.worker && room.nameOf(job.worker),
+    Error: job.phase === 'failed' && job.error,
+    Submitted: moment(job.submitted_at),
+    Due: job.due_at && moment(job.due_at),
+    Ended: job.ended_at && moment(job.ended_at),
+    Priority: Boolean(job.priority) && String(job.priority),
+    Group: job.group,
+    Schedule: job.schedule,
+    Id: el('code', '', job.id),
+  };
+  return Object.entries(facts)
+    .filter(([, value]) => value)
+    .map(fact);
+}
+
+/** @param {FailedAttempt} error */
+function errorRow({ attempt, code, message, failed_at }) {
+  const head = el('div', 'head', el('span', 'name', `Attempt ${attempt}`), el('code', 'problem', code), moment(failed_at));
+  return el('li', '', head, el('p', 'source', message));
+}

@@ -1,0 +1,93 @@
+// Builds the elements of Markdown tokens. It makes no element that loads anything.
+
+import { copyButton, el, scrollable } from './dom.js';
+
+/** @import { Cell, Token } from './markdown-parser.js' */
+
+const SCHEMES = ['http:', 'https:', 'mailto:'];
+/** The page itself has the first two levels. */
+const HEADINGS = /** @type {const} */ (['h3', 'h4', 'h5']);
+
+/** @param {Token[]} tokens */
+const renderAll = (tokens) => tokens.map(render);
+
+/**
+ * @param {Token} token
+ * @returns {Node | string}
+ */
+export function render(token) {
+  switch (token.type) {
+    case 'paragraph':
+      return el('p', '', ...renderAll(token.tokens));
+    case 'heading':
+      return el(HEADINGS[token.depth - 1] ?? 'h6', '', ...renderAll(token.tokens));
+    case 'blockquote':
+    case 'strong':
+    case 'em':
+      return el(token.type, '', ...renderAll(token.tokens));
+    case 'del': // one tilde mostly means "about", or a home directory
+      return token.raw.startsWith('~~') ? el('del', '', ...renderAll(token.tokens)) : el('span', '', '~', ...renderAll(token.tokens), '~');
+    case 'hr':
+    case 'br':
+      return el(token.type, '');
+    case 'code':
+      return codeBlock(token.text, token.lang);
+    case 'codespan':
+      return el('code', '', token.text);
+    case 'list': {
+      const items = token.items.map((item) => el('li', '', ...renderAll(item.tokens)));
+      return token.ordered ? Object.assign(el('ol', '', ...items), { start: token.start }) : el('ul', '', ...items);
+    }
+    case 'checkbox':
+      return token.checked ? '☑ ' : '☐ ';
+    case 'table':
+      return table(token.header, token.rows);
+    case 'link':
+      return link(token.href, renderAll(token.tokens)) ?? token.raw;
+    case 'image':
+      return link(token.href, [`Picture: ${token.text || token.href}`]) ?? token.raw;
+    case 'text':
+      return token.tokens ? el('span', '', ...renderAll(token.tokens)) : token.raw;
+    case 'escape':
+      return token.text;
+    case 'space':
+      return '';
+    default:
+      return el('p', 'hint', token.raw);
+  }
+}
+
+/**
+ * @param {string} address
+ * @param {(Node | string)[]} label
+ */
+function link(address, label) {
+  const url = URL.canParse(address) && new URL(address);
+  if (!url || !SCHEMES.includes(url.protocol)) return undefined;
+  return Object.assign(el('a', '', ...label), { href: url.href, title: url.href, target: '_blank', rel: 'noopener noreferrer' });
+}
+
+/**
+ * @param {Cell[]} header
+ * @param {Cell[][]} rows
+ */
+function table(header, rows) {
+  /** @type {(tag: 'th' | 'td', cells: Cell[]) => HTMLElement} */
+  const row = (tag, cells) => el('tr', '', ...cells.map((cell) => el(tag, cell.align ?? '', ...renderAll(cell.tokens))));
+  const body = el('tbody', '', ...rows.map((cells) => row('td', cells)));
+  return scrollable(el('div', 'table', el('table', '', el('thead', '', row('th', header)), body)), 'Table');
+}
+
+/**
+ * @param {string} code
+ * @param {string} [caption]
+ */
+export function codeBlock(code, caption) {
+  const bar = el(
+    'div',
+    'bar',
+    el('span', 'hint', caption),
+    copyButton(() => code, 'Copy the code'),
+  );
+  return el('div', 'code', bar, scrollable(el('pre', '', el('code', '', code)), 'Code'));
+}

@@ -1,0 +1,72 @@
+// What the page knows of a queue, and what it does there. The gateway searches, so the page holds only one page of jobs.
+
+import { Poll } from './poll.js';
+
+/** @import { Room } from './room.js' */
+/** @import { Content, Ending, Job, JobContent, QueueStats, Schedule } from './types.js' */
+/** @typedef {{ phase: string, service: string, text: string, offset: number, depth: number }} Filter */
+
+export const PAGE_JOBS = 25;
+/** The numbers of done and cancelled jobs that a search looks at. */
+export const DEPTHS = { usual: 1_000, most: 100_000 };
+const SLOW_MS = 5_000;
+
+export class Queue {
+  /** @type {Filter} */ filter = { phase: '', service: '', text: '', offset: 0, depth: DEPTHS.usual };
+  /** @type {Poll<object, QueueStats>} */ stats;
+  /** @type {Poll<object, { jobs: Job[], more: boolean, partial: boolean }>} */ found;
+  /** @type {Poll<object, { endings: Ending[] }>} */ chart;
+  /** @type {Poll<object, { schedules: Schedule[] }>} */ schedules;
+  /** @type {Poll<object, Job>} */ job;
+  /** @type {Poll<object, JobContent>} */ content;
+  /** @type {Poll<object, Content>} */ result;
+  #room;
+  #changed;
+
+  /**
+   * @param {Room} room
+   * @param {() => void} changed
+   */
+  constructor(room, changed) {
+    const poll = (/** @type {string} */ method) => new Poll((/** @type {object} */ params) => room.ask(method, params), changed);
+    this.stats = poll('jobs.stats');
+    this.found = poll('queue.search');
+    this.chart = poll('queue.endings');
+    this.schedules = poll('schedules.list');
+    this.job = poll('jobs.get');
+    this.content = poll('jobs.content');
+    this.result = poll('jobs.wait');
+    this.#room = room;
+    this.#changed = changed;
+  }
+
+  refreshOverview() {
+    this.stats.refresh({});
+    this.found.refresh({ ...this.filter, limit: PAGE_JOBS }, this.filter.depth > DEPTHS.usual ? Infinity : undefined);
+    this.schedules.refresh({}, SLOW_MS);
+    if (this.found.isAnswered) this.chart.refresh({}, SLOW_MS);
+  }
+
+  /** @param {string} id */
+  refreshJob(id) {
+    this.job.refresh({ id });
+    this.content.refresh({ id, takes_files: true }, Infinity);
+    if (this.job.isAnswered && this.job.value?.state === 'done') this.result.refresh({ id, takes_files: true }, Infinity);
+  }
+
+  /** @param {Partial<Filter>} change the search begins again, unless this says where */
+  search(change) {
+    this.filter = { ...this.filter, offset: 0, depth: DEPTHS.usual, ...change };
+    this.#changed();
+  }
+
+  /**
+   * @param {'retry' | 'cancel' | 'forget'} action
+   * @param {string} id
+   */
+  async change(action, id) {
+    const { changed } = await this.#room.ask(`jobs.${action}`, { id });
+    for (const poll of [this.stats, this.found, this.chart, this.job]) poll.outdate();
+    if (!changed) throw new Error(action === 'cancel' ? 'The job has already ended.' : 'The job is no longer failed.');
+  }
+}
