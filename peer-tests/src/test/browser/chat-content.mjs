@@ -190,6 +190,7 @@ async function queueShowsFailuresFirst(page) {
   await see(page, '#counts', /^1 failed0 running30 waiting0 delayed1,001 done0 cancelled$/);
   await see(page, '#job-rows tr:first-child', /^failedscan bad.*<b>torn<\/b>/);
   await page.getByRole('img', { name: '1 failed, 0 cancelled, 999 done' }).waitFor();
+  await page.getByText('1 schedule').click();
   await see(page, '#schedules', /leap day.*0 0 29 2 \*/);
   assert.equal(await rows.count(), 25);
   await press(page, 'Next');
