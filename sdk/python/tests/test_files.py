@@ -1,20 +1,27 @@
+import asyncio
 import io
+import pickle
 import tempfile
+import threading
+from collections.abc import Iterator
 from pathlib import Path
 
 import unibus
-from tests.harness import BusTest, asynchronous
+from tests.harness import PATIENCE, BusTest, asynchronous, run
+from unibus.testing import FakeJob
+
+LARGE = b"abcdefg" * 2_500_000
 
 
 class FilesTest(BusTest):
-    def setUp(self):
+    def setUp(self) -> None:
         super().setUp()
         directory = tempfile.TemporaryDirectory()
         self.addCleanup(directory.cleanup)
         self.folder = Path(directory.name)
 
     @asynchronous
-    async def test_files_pass_as_paths_and_as_streams(self):
+    async def test_files_pass_as_paths_and_as_streams(self) -> None:
         mine, theirs = await self.shared_room(history=True)
         data = b"abcdefg" * 200_000
         (self.folder / "report.pdf").write_bytes(data)
@@ -26,25 +33,54 @@ class FilesTest(BusTest):
         self.assertEqual((await theirs.page()).messages[0].file, notice)
         self.assertTrue((await theirs.files.get("../copy", self.folder)).read_bytes() == data)
         self.assertEqual([chunk async for chunk in theirs.files.read("-")], [])
-        with self.assertRaisesRegex(unibus.UnibusError, "is not replaced"):
+        with self.fails("local-file", "is not replaced"):
             await theirs.files.get("report.pdf", self.folder)
+        with self.fails("local-file", "absent"):
+            await mine.files.put(self.folder / "absent")
         await mine.files.delete("-")
         self.assertEqual(await theirs.files.list(), [report, await theirs.files.find("../copy")])
 
     @asynchronous
-    async def test_jobs_and_results_have_any_size(self):
+    async def test_jobs_and_results_have_any_size(self) -> None:
         mine, theirs = await self.shared_room(queue=True)
-        await theirs.work("copy", unibus.in_thread(lambda job: b"".join(job.chunks())))
+        worker = await theirs.work("copy", unibus.in_thread(lambda job: b"".join(job.chunks())))
+        self.addCleanup(lambda: run(worker.aclose()))
         texts = ["small", "x" * (1 << 20)]
         jobs = await mine.submit_all(unibus.JobRequest("copy", text) for text in texts)
         self.assertTrue([(await job.result()).text for job in jobs] == texts)
 
-        data = b"abcdefg" * 2_500_000
-        (self.folder / "in").write_bytes(data)
+        (self.folder / "in").write_bytes(LARGE)
         job = await mine.submit("copy", self.folder / "in")
-        await job.save_result(self.folder / "out")
-        self.assertTrue((self.folder / "out").read_bytes() == data)
         result = await job.result()
+        with self.fails("deadline"):
+            await job.save_result(self.folder / "late", timeout=0.001)
+        await job.save_result(self.folder / "out", timeout=PATIENCE)
+        self.assertTrue((self.folder / "out").read_bytes() == b"".join([chunk async for chunk in result.chunks()]) == LARGE)
         self.assertIn("size=17500000", repr(result))
-        with self.assertRaisesRegex(unibus.CallError, "too-large"):
+        self.assertIn("data=b'small'", repr(await jobs[0].result()))
+        self.assertEqual(len({result, await job.result(), pickle.loads(pickle.dumps(result)), await jobs[1].result()}), 2)
+        with self.fails("too-large", "chunks()"):
             _ = result.text
+
+    @asynchronous
+    async def test_large_result_fails_outside_a_queue(self) -> None:
+        room = await self.alice.create_room(history=True)
+        async with room.work("large", unibus.in_thread(lambda _: bytes(1 << 20))):
+            with self.fails("too-large"):
+                await (await room.submit("large")).result()
+
+    @asynchronous
+    async def test_blocking_source_does_not_hold_up_the_loop(self) -> None:
+        loop, has_run = asyncio.get_running_loop(), threading.Event()
+
+        def source() -> Iterator[bytes]:
+            loop.call_soon_threadsafe(has_run.set)
+            assert has_run.wait(PATIENCE)
+            yield b"late"
+
+        self.assertEqual((await (await self.alice.create_room()).files.put(source(), name="slow")).size, 4)
+
+    def test_fake_job_has_the_limit_of_a_real_one(self) -> None:
+        with self.fails("too-large"):
+            FakeJob(LARGE).run_sync(lambda job: job.data)
+        self.assertTrue(FakeJob(LARGE).run_sync(lambda job: b"".join(job.chunks())).data == LARGE)

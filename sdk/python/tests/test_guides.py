@@ -5,16 +5,19 @@ import asyncio
 import functools
 import inspect
 import io
+import os
 import re
+import tempfile
 import textwrap
 from datetime import datetime, timezone
+from pathlib import Path
 from typing import Any
 from unittest.mock import AsyncMock
 
 import unibus
 import unibus.sync
 from tests import ROOT
-from tests.harness import BusTest, asynchronous, next_line, program
+from tests.harness import HOME, BusTest, asynchronous, next_line, program
 from unibus.testing import FakeJob
 
 
@@ -164,3 +167,25 @@ class GuidesTest(BusTest):
         job = FakeJob("tea")
         result = await job.run(await Guide("job-steps.md", ask_model=str).handler("article"))
         self.assertEqual((result.text, job.sleeps), ("Improve: Write about tea", {"cool-off": 3600}))
+
+
+class FileGuidesTest(BusTest):
+    def setUp(self) -> None:
+        self.addCleanup(os.chdir, Path.cwd())
+        self.folder = Path(tempfile.mkdtemp(dir=HOME))
+        os.chdir(self.folder)
+
+    @asynchronous
+    async def test_files(self) -> None:
+        guide = Guide("files.md", room=await self.alice.create_room())
+        (self.folder / "report.pdf").write_text("sales")
+        self.assertEqual((await guide.run("keep="), (self.folder / "copy.pdf").read_text()), ("5", "sales"))
+        self.assertEqual(await guide.run("status.txt"), "['report.pdf', 'status.txt']")
+
+    @asynchronous
+    async def test_large_jobs(self) -> None:
+        guide = Guide("large-jobs.md", room=await self.alice.create_room(queue=True), Path=Path, tempfile=tempfile)
+        (self.folder / "data.csv").write_text("a,b\n" * 250_000)
+        await guide.run("save_result")
+        self.assertEqual((self.folder / "lines.txt").read_text(), "250000")
+        self.assertEqual(await FakeJob("a,b").run(await guide.handler("shout")), unibus.Content(b"A,B", "text/csv"))

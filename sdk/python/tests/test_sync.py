@@ -4,6 +4,7 @@ import inspect
 import pickle
 import signal
 import sys
+import tempfile
 import threading
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -133,6 +134,18 @@ class BlockingTest(Test):
                 self.room.submit_all([unibus.JobRequest("steps", json=[7]), unibus.JobRequest("no name")])
             self.assertEqual([job.result().json() for job in caught.exception.accepted], [[7]])
         self.assertEqual(same_thread, [True])
+
+    def test_files_and_large_results_are_read_without_asyncio(self) -> None:
+        def zeros(job: sync.IncomingJob) -> None:
+            with tempfile.NamedTemporaryFile() as result:
+                result.truncate(int(job.text.strip()))
+                job.reply_file(result.name)
+
+        self.assertEqual(list(self.room.files.read(self.room.files.put([b"a", b"b"], name="ab").id)), [b"ab"])
+        with self.room.work("zeros", zeros):
+            for size in 3, 17 << 20:
+                result = self.room.submit("zeros", str(size).ljust(1 << 20)).result()
+                self.assertEqual(sum(map(len, result.chunks())), size)
 
     def test_cancelled_handler_keeps_its_slot_until_its_thread_ends(self) -> None:
         noticed, may_end = threading.Event(), threading.Event()

@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
+import type { Contents } from './contents.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
-import { type Files, isLarge, load, withCopies } from './files.js';
+import { absolute, withCopies } from './files.js';
 import type { Gateway, Lane } from './gateway.js';
 import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
@@ -54,6 +55,8 @@ export interface IncomingJob extends Content {
 
 /** An {@link IncomingJob} with all that a queue adds. */
 export interface QueueJob extends WithJson<IncomingJob>, JobSteps, LargeContent {
+  /** Uploads a file, which you may delete afterwards. It is the job's result if the handler then returns nothing. */
+  replyFile(path: string | URL, options?: { type?: string | undefined }): Promise<void>;
   /** The submitter's headers, by their names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
 }
@@ -114,11 +117,11 @@ export class IncomingStream {
   }
 
   /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
-  async work(handler: QueueJobHandler, files: Files): Promise<Answer> {
+  async work(handler: QueueJobHandler, contents: Contents): Promise<Answer> {
     const job = this.#asJob();
-    const result = (await handler(await load(files, job, job))) ?? undefined;
-    if (!isLarge(result, this.#gateway)) return result as Answer;
-    await withCopies(this.#gateway, async (copies) => this.#request('reply', await copies.encode(result)));
+    const result = (await handler(await contents.load(job, { signal: job.signal }))) ?? undefined;
+    if (contents.isInline(result)) return result;
+    await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
   }
 
   #asJob(): QueueJob {
@@ -128,8 +131,13 @@ export class IncomingStream {
       store: (name, value) => this.#request('steps.store', { name, ...encodeBody(value) }),
       beginSleep: async (name, durationMs) => (await this.#request<{ asleep: boolean }>('sleep', { name, durationMs })).asleep,
     };
+    const replyFile: QueueJob['replyFile'] = async (path, options) => {
+      this.#gateway.checkFiles();
+      await this.#request('reply', { path: absolute(path), type: options?.type });
+    };
     return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, this.#abort), {
       signal: this.#abort.signal,
+      replyFile,
       giveUp: () => this.cancel('The job was given up'),
     });
   }

@@ -1,6 +1,8 @@
 // Submitted jobs, and the submission of many at once.
+
+import type { Contents } from './contents.js';
 import { BulkSubmitError, UnibusError } from './errors.js';
-import { type Copies, type Files, load } from './files.js';
+import type { Copies } from './files.js';
 import type { WithJson } from './json.js';
 import type { Abortable, Job, JobContent, JobRequest, JobResult } from './types.js';
 import { decode, encode, type Fields } from './wire.js';
@@ -12,13 +14,17 @@ export type RoomRequest = <T>(method: string, params: Abortable & Fields) => Pro
 export type JobFields = Omit<Job, 'result' | 'content' | 'cancel' | 'retry' | 'forget'>;
 export type Change = { changed: boolean };
 
-export function jobOf(request: RoomRequest, files: Files, fields: JobFields): Job {
+export function jobOf(request: RoomRequest, contents: Contents, fields: JobFields): Job {
   const { id } = fields;
   return {
     ...fields,
-    result: async (options) => load(files, await request<WithJson<JobResult>>('jobs.wait', { ...options, id, takesFiles: true }), options),
+    async result({ timeoutMs, signal } = {}) {
+      const start = performance.now();
+      const result = await request<WithJson<JobResult>>('jobs.wait', { id, timeoutMs, takesFiles: true, signal });
+      return await contents.load(result, { signal, timeoutMs: timeoutMs && Math.max(1, Math.ceil(start + timeoutMs - performance.now())) });
+    },
     content: async (options) =>
-      load(files, await request<WithJson<JobContent>>('jobs.content', { ...options, id, takesFiles: true }), options),
+      contents.load(await request<WithJson<JobContent>>('jobs.content', { ...options, id, takesFiles: true }), options),
     cancel: async (options) => (await request<Change>('jobs.cancel', { ...options, id })).changed,
     retry: async (options) => (await request<Change>('jobs.retry', { ...options, id })).changed,
     forget: async (options) => (await request<Change>('jobs.forget', { ...options, id })).changed,
@@ -26,8 +32,9 @@ export function jobOf(request: RoomRequest, files: Files, fields: JobFields): Jo
 }
 
 /** Returns the params of a job. Refuses what JSON would turn into null, since the job would then run without that option. */
-export async function jobParams({ body, ...options }: JobRequest, copies: Copies): Promise<Fields> {
-  const params: Fields = { ...options, ...(await copies.encode(body)) };
+export async function jobParams({ body, ...options }: JobRequest, contents: Contents, copies: Copies): Promise<Fields> {
+  // Only a body may name a local file, since options may come from parsed JSON.
+  const params: Fields = { ...options, path: undefined, ...(await contents.encode(body, copies)) };
   for (const name of ['delayMs', 'at', 'priority', 'timeLimitMs', 'backoffMs'] as const) {
     const value = options[name];
     if (typeof value !== 'number' && !(value instanceof Date)) continue;
@@ -39,14 +46,14 @@ export async function jobParams({ body, ...options }: JobRequest, copies: Copies
 
 export async function submitAll(
   request: RoomRequest,
-  files: Files,
+  contents: Contents,
   copies: Copies,
   requests: Iterable<JobRequest>,
   options?: Abortable,
 ): Promise<Job[]> {
-  const batches = await inBatches(requests, copies); // first, so that a TypeError leaves nothing stored
+  const batches = await inBatches(requests, contents, copies); // first, so that a TypeError leaves nothing stored
   const accepted: Job[] = [];
-  const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(request, files, job)));
+  const accept = (jobs: JobFields[]) => accepted.push(...jobs.map((job) => jobOf(request, contents, job)));
   try {
     for (const jobs of batches) accept((await request<{ jobs: JobFields[] }>('jobs.submit_all', { ...options, jobs })).jobs);
   } catch (cause) {
@@ -58,11 +65,11 @@ export async function submitAll(
   return accepted;
 }
 
-async function inBatches(requests: Iterable<JobRequest>, copies: Copies): Promise<Fields[][]> {
+async function inBatches(requests: Iterable<JobRequest>, contents: Contents, copies: Copies): Promise<Fields[][]> {
   const batches: Fields[][] = [];
   let total = 0;
   for (const request of requests) {
-    const job = encode(await jobParams(request, copies));
+    const job = encode(await jobParams(request, contents, copies));
     const size = JSON.stringify(job).length;
     const last = batches.at(-1);
     if (last && last.length < BATCH_JOBS && total + size <= BATCH_CHARACTERS) {

@@ -1,3 +1,4 @@
+import { Contents } from './contents.js';
 import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
@@ -51,6 +52,7 @@ export class Room {
   /** Is true if the room is a queue. */
   readonly queue: boolean;
   readonly #files: Files;
+  readonly #contents: Contents;
   readonly #gateway: Gateway;
   readonly #services: Services;
   readonly #policy: Policy;
@@ -71,6 +73,7 @@ export class Room {
     this.#services = services;
     this.#policy = policy;
     this.#files = filesOf(gateway, roomId);
+    this.#contents = new Contents(gateway, roomId);
   }
 
   /** The stored files of this room. */
@@ -147,10 +150,10 @@ export class Room {
   async submit(service: string, body?: JobBody, options?: SubmitOptions): Promise<Job> {
     const { delayMs, at, priority, group, timeLimitMs, backoffMs, headers } = options ?? {};
     this.#gateway.checkQueueOptions(delayMs, at, priority, group, timeLimitMs, backoffMs, headers);
-    const store = async (sent: Fields) => jobOf(this.#request, this.files, await this.#request('jobs.submit', sent));
+    const store = async (sent: Fields) => jobOf(this.#request, this.#contents, await this.#request('jobs.submit', sent));
     const hooked = this.#around('submit', service, { headers: headers ?? {} });
-    return await withCopies(this.#gateway, async (copies) => {
-      const params = await jobParams({ ...options, service, body }, copies);
+    return await withCopies(async (copies) => {
+      const params = await jobParams({ ...options, service, body }, this.#contents, copies);
       return await (hooked ? hooked((changed) => store(this.queue ? { ...params, headers: changed } : params)) : store(params));
     });
   }
@@ -160,7 +163,7 @@ export class Room {
     const jobs = Array.from(requests, (job) => ({ ...job })); // a generator may yield one object again and again
     const [service = '', ...others] = new Set(jobs.map((job) => job.service));
     const hooked = this.#around('submit', others.length === 0 ? service : '', { headers: {} });
-    const store = () => withCopies(this.#gateway, (copies) => submitAll(this.#request, this.files, copies, jobs, options));
+    const store = () => withCopies((copies) => submitAll(this.#request, this.#contents, copies, jobs, options));
     if (!hooked) return await store();
     return await hooked((added) => {
       if (this.queue) for (const job of jobs) job.headers = { ...job.headers, ...added };
@@ -170,14 +173,14 @@ export class Room {
 
   /** Looks a job up. In a queue, the first six or more characters of its id are enough. */
   async job(id: string, options?: Abortable): Promise<Job> {
-    return jobOf(this.#request, this.files, await this.#request('jobs.get', { ...options, id }));
+    return jobOf(this.#request, this.#contents, await this.#request('jobs.get', { ...options, id }));
   }
 
   /** Lists jobs, oldest first. Done and cancelled jobs of a queue follow the others, the latest first, and take longer to find. */
   async jobs(options?: JobListOptions): Promise<Job[]> {
     this.#gateway.checkQueueOptions(options?.phases, options?.limit);
     return (await this.#request<{ jobs: JobFields[] }>('jobs.list', { ...options })).jobs.map((job) =>
-      jobOf(this.#request, this.files, job),
+      jobOf(this.#request, this.#contents, job),
     );
   }
 
@@ -188,8 +191,8 @@ export class Room {
 
   /** Stores a schedule in a queue, in place of one with that name. Ticks that pass while no worker runs make one job together. */
   async schedule(name: string, request: ScheduleRequest, options?: Abortable): Promise<JobSchedule> {
-    return await withCopies(this.#gateway, async (copies) =>
-      this.#request<JobSchedule>('schedules.set', { ...options, ...(await jobParams(request, copies)), name }),
+    return await withCopies(async (copies) =>
+      this.#request<JobSchedule>('schedules.set', { ...options, ...(await jobParams(request, this.#contents, copies)), name }),
     );
   }
 
@@ -212,7 +215,7 @@ export class Room {
     return await this.#services.offer(
       'work',
       params,
-      (stream) => stream.work(handler, this.files),
+      (stream) => stream.work(handler, this.#contents),
       (stream) => this.#around('work', service, stream.describe()),
     );
   }

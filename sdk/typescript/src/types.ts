@@ -17,8 +17,8 @@ export interface Content {
   readonly data: Uint8Array;
 }
 
-/** The content of a job or a result. `{ path }` stands for the content of that file. More than 896 KiB need a queue. */
-export type JobBody = Body | { path: string; type?: string | undefined };
+/** The content of a job or a result. A `URL` object from `pathToFileURL` stands for the content of that file. More than 896 KiB need a queue. */
+export type JobBody = Body | URL;
 
 /** A received job or result of any size. Beyond 16 MiB, its `data`, `text` and `json` throw `too-large`. */
 export interface LargeContent {
@@ -253,7 +253,10 @@ export interface Job {
   /** The names of the stored steps and sleeps. */
   readonly steps?: readonly string[];
   readonly errors?: readonly FailedAttempt[];
-  /** Waits for the result, and rejects with a `CallError` if the job fails. Giving up leaves the job alone. */
+  /**
+   * Waits for the result, and rejects with a `CallError` if the job fails. Giving up leaves the job alone.
+   * `timeoutMs` includes the download of a result of up to 16 MiB. A larger one is downloaded by its `chunks`.
+   */
   result(options?: Abortable & { timeoutMs?: number | undefined }): Promise<WithJson<JobResult> & LargeContent>;
   /** Fetches what was submitted. Rejects as `expired` when the job has ended, and the queue no longer has it. */
   content(options?: Abortable): Promise<WithJson<JobContent> & LargeContent>;

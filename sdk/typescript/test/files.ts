@@ -4,7 +4,9 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { sharedRoom, test } from './fixture.js';
+import { pathToFileURL } from 'node:url';
+import { FakeJob } from 'unibus/testing';
+import { alice, sharedRoom, test } from './fixture.js';
 
 async function inDirectory(work: (directory: string) => Promise<void>): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), 'files-'));
@@ -28,7 +30,8 @@ test('files pass as paths and as streams', () =>
     });
     assert(bytes.equals(await buffer(theirs.files.read(report.id))));
     assert(bytes.equals(await readFile(await theirs.files.get('../copy', directory))));
-    await assert.rejects(theirs.files.get('report.pdf', directory), /is not replaced/);
+    await assert.rejects(theirs.files.get('report.pdf', directory), { code: 'local-file', message: /is not replaced/ });
+    await assert.rejects(mine.files.put(createReadStream(`${path}.absent`), { name: 'absent' }), { code: 'ENOENT' });
     await mine.files.delete('../copy');
     assert.deepEqual(await theirs.files.list(), [await theirs.files.find('report.pdf')]);
     await assert.rejects(buffer(theirs.files.read('../copy')), { code: 'file-not-found' });
@@ -37,10 +40,11 @@ test('files pass as paths and as streams', () =>
 test('jobs and results have any size', () =>
   inDirectory(async (directory) => {
     const [mine, theirs] = await sharedRoom('files.jobs', { queue: true });
-    await theirs.work('copy', async (job) => {
+    await using _ = await theirs.work('copy', async (job) => {
       const path = join(directory, job.id);
       await writeFile(path, job.chunks());
-      return { path, type: job.type };
+      await job.replyFile(path, { type: job.type });
+      await rm(path);
     });
     const texts = ['small', 'x'.repeat(1 << 20)];
     for (const [index, job] of (await mine.submitAll(texts.map((body) => ({ service: 'copy', body })))).entries()) {
@@ -48,8 +52,42 @@ test('jobs and results have any size', () =>
       assert(text === texts[index] && type === 'text/plain');
     }
 
+    const medium = await mine.submit('nobody', texts[1]);
+    const copies = await Promise.all(Array.from({ length: 65 }, async () => (await medium.content()).data.length)); // more than can be streams
+    assert.deepEqual(new Set(copies), new Set([1 << 20]));
+
     const bytes = Buffer.alloc(17 << 20, 'abcdefg');
     const large = await (await mine.submit('copy', bytes)).result();
     assert.throws(() => large.data, { code: 'too-large' });
     assert(bytes.equals(await buffer(large.chunks())));
   }));
+
+test('only a URL names a local file', () =>
+  inDirectory(async (directory) => {
+    const room = await alice.createRoom('files.paths', { queue: true });
+    const path = join(directory, 'private');
+    await writeFile(path, 'private');
+    const parsed = JSON.parse(JSON.stringify({ service: 'read', path, href: pathToFileURL(path), protocol: 'file:' }));
+
+    await assert.rejects(room.submit('read', parsed), TypeError);
+    await assert.rejects(
+      new FakeJob('').run(() => parsed),
+      TypeError,
+    );
+    for (const job of [await room.submit('read', undefined, parsed), ...(await room.submitAll([parsed]))]) {
+      assert.equal((await job.content()).text, '');
+    }
+    await room.files.find((await room.files.put(Buffer.from('other'), { name: 'other' })).id, parsed);
+    await using _ = await room.work('read', () => pathToFileURL(path));
+    assert.equal((await (await room.submit('read')).result()).text, 'private');
+  }));
+
+test('a fake job has the limit of a real one', async () => {
+  const job = new FakeJob(new Uint8Array(17 << 20));
+
+  await assert.rejects(
+    job.run(({ data }) => data),
+    { code: 'too-large' },
+  );
+  assert.equal((await buffer(job.chunks())).length, job.file?.size);
+});

@@ -1,10 +1,11 @@
 // Runs the TypeScript examples of the manual's guides, as they stand in the pages. They have no type annotations.
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import * as unibus from 'unibus';
-import { alice, packageRoot, test, until } from './fixture.js';
+import { alice, directory, packageRoot, test, until } from './fixture.js';
 
 /** Runs the first block of a page that contains the text, and returns what it has printed. Worker and caller share one client. */
 async function run(page: string, text: string, variables: object): Promise<string> {
@@ -54,4 +55,17 @@ test('the guides to jobs', async () => {
   await run('job-steps.md', 'job.step', { room, askModel: String });
   const { id } = await room.submit('article', 'tea');
   await until(async () => (await room.job(id)).steps?.includes('cool-off') === true);
+});
+
+test('the guides to files and large jobs', async (t) => {
+  const room = await alice.createRoom('guide.files', { queue: true });
+  const before = process.cwd();
+  t.after(() => process.chdir(before));
+  process.chdir(directory);
+  await writeFile('report.pdf', 'sales');
+  await writeFile('data.csv', new Uint8Array(1_000_000));
+
+  assert.equal(await run('files.md', 'keepMs', { room }), '5');
+  await run('large-jobs.md', 'measure', { room, writeFile, pathToFileURL });
+  assert.deepEqual([await readFile('copy.pdf', 'utf8'), await readFile('size.txt', 'utf8')], ['sales', '1000000']);
 });

@@ -9,8 +9,8 @@ type Callable = ts.FunctionDeclaration | ts.MethodDeclaration | ts.MethodSignatu
 
 function print(name: string, fact: string): void {
   console.log(`${name}\t${fact.replace(/\s+/g, ' ')}`);
-  // What the package gives as a `WithJson<T>` is a `T` too.
-  const plain = fact.replace(/WithJson<(\w+)>/g, '$1');
+  // What the package gives as a `WithJson<T>`, with or without `LargeContent`, is a `T` too.
+  const plain = fact.replace(/WithJson<(\w+)>( & LargeContent)?/g, '$1');
   if (plain !== fact) print(name, plain);
 }
 

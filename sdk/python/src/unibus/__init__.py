@@ -3,6 +3,7 @@
 from . import sync
 from ._attempts import IncomingJob, JobHandler
 from ._bus import Bus, Connecting, connect
+from ._chunks import Chunks
 from ._errors import CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError
 from ._files import Files
 from ._hooks import Hook, Operation
@@ -49,6 +50,7 @@ __all__ = [
     "Call",
     "CallError",
     "CallHandler",
+    "Chunks",
     "Connecting",
     "Content",
     "Event",

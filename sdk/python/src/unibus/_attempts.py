@@ -6,17 +6,17 @@ import asyncio
 import contextlib
 import inspect
 import json
-from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterator, Mapping
+import os
+from collections.abc import Awaitable, Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Protocol, TypeVar, overload
 
 from . import _wire
 from ._errors import CallError, JobSleep
 from ._exchange import Exchange
-from ._files import job_body, loaded
+from ._files import absolute
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
-from ._streams import Stream
 from ._values import Content, JobPayload, _JobData, json_content
 from ._wire import Json
 
@@ -32,6 +32,8 @@ class Attempt(Protocol):
 
     def cancellation(self) -> str | None: ...
 
+    async def reply_file(self, path: str, type: str | None) -> None: ...
+
     async def progress(self, text: str) -> None: ...
 
     async def find_step(self, name: str) -> Content | None: ...
@@ -45,13 +47,11 @@ class Attempt(Protocol):
 class _Attached(_JobData):
     """Keeps the attempt out of a job's fields, so that a job can be compared and pickled."""
 
-    __slots__ = ("_attempt", "_read")
+    __slots__ = ("_attempt",)
     _attempt: Attempt
-    _read: Callable[[], AsyncIterable[bytes]]
-    """Present if the content is too large for `data`."""
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False, repr=False)
 class _JobFields(_Attached):
     """What the jobs of asynchronous and blocking handlers have in common."""
 
@@ -69,20 +69,16 @@ class _JobFields(_Attached):
         return self._attempt.cancellation() if hasattr(self, "_attempt") else None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False, repr=False)
 class IncomingJob(_JobFields):
     """A job as its handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once.
 
     Outside a queue, `progress`, `step` and `sleep` fail as ``room-not-a-queue``.
     """
 
-    async def chunks(self) -> AsyncGenerator[bytes, None]:
-        """Yields the content piece by piece, whatever its size."""
-        if hasattr(self, "_read"):
-            async for chunk in self._read():
-                yield chunk
-        else:
-            yield self.data
+    async def reply_file(self, path: str | os.PathLike[str], *, type: str | None = None) -> None:
+        """Uploads a file, which you may delete afterwards. It is the job's result if the handler then returns `None`."""
+        await self._attempt.reply_file(absolute(path), type)
 
     async def progress(self, text: str) -> None:
         """Reports how far the job is, in at most 256 bytes. The queue stores at most one report a second."""
@@ -178,13 +174,11 @@ def until_asleep(job: _JobFields) -> Iterator[None]:
             raise
 
 
-async def incoming_job(gateway: Gateway, exchange: Exchange, room: str, wire: Json) -> IncomingJob:
-    wire = await loaded(lambda method, params: gateway.request(method, {"room": room, **params}), wire)
+def incoming_job(gateway: Gateway, exchange: Exchange, wire: Json) -> IncomingJob:
     content = _wire.content(wire)
     job = IncomingJob(
         content.data,
         content.type,
-        file=_wire.reference(wire),
         id=wire["id"],
         service=wire["service"],
         attempt=wire["attempt"],
@@ -193,16 +187,7 @@ async def incoming_job(gateway: Gateway, exchange: Exchange, room: str, wire: Js
         headers=wire.get("headers", {}),
     )
     attach(job, _GatewayAttempt(gateway, exchange))
-    if job.file and "loaded" not in wire:
-        params = {"room": room, "name": job.file.id}
-        object.__setattr__(job, "_read", lambda: Stream(gateway, gateway.begin("files.read", params), _wire.chunk))
     return job
-
-
-async def outcome_of(gateway: Gateway, exchange: Exchange, result: JobPayload | None, hello: Json) -> Json:
-    """Returns the params of ``finish``, after it has uploaded a result that is a file."""
-    with job_body(result, hello) as body:
-        return await _GatewayAttempt(gateway, exchange)._request("reply", body) if "path" in body else body
 
 
 class _GatewayAttempt:
@@ -213,6 +198,9 @@ class _GatewayAttempt:
 
     def cancellation(self) -> str | None:
         return self._exchange.error.code if self._exchange.error else None
+
+    async def reply_file(self, path: str, type: str | None) -> None:
+        await self._request("reply", {"path": path, "type": type})
 
     async def progress(self, text: str) -> None:
         await self._request("progress", {"text": text})

@@ -35,6 +35,9 @@ class Link(Protocol):
     def on_loop(self, work: Callable[[Connection], _T]) -> _T:
         """Calls a function on the connection's event loop."""
 
+    async def off_loop(self, work: Callable[[], _T]) -> _T:
+        """Calls a function that may block, without holding up the program's event loop."""
+
     async def until_closed(self) -> None: ...
 
     async def close(self, grace: float) -> None: ...
@@ -76,6 +79,9 @@ class Connection:
     def on_loop(self, work: Callable[[Connection], _T]) -> _T:
         self.gateway.home.check()
         return work(self)
+
+    async def off_loop(self, work: Callable[[], _T]) -> _T:
+        return await asyncio.to_thread(work)
 
     async def until_closed(self) -> None:
         await self.gateway.until_closed()

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import json
 import os
+import time
 from collections.abc import Iterator
 
 from . import _wire
+from ._contents import Downloads
 from ._errors import UnibusError
-from ._files import RoomRequest, loaded, save
 from ._values import JobContent, JobInfo, JobResult
 from ._wire import Json
 
@@ -19,11 +20,11 @@ _BATCH_BYTES = 2 << 20
 class Job:
     """A submitted job. It outlives this program. Only its submitter and the owners of its queue may cancel, retry or forget it."""
 
-    def __init__(self, request: RoomRequest, wire: Json) -> None:
+    def __init__(self, room: Downloads, wire: Json) -> None:
         self.id = str(wire["id"])
         self.duplicate: bool = wire.get("duplicate", False)
         """True if the submission has found an earlier job with its key."""
-        self._room_request = request
+        self._room = room
 
     def __repr__(self) -> str:
         return f"<Job {self.id}>"
@@ -33,19 +34,27 @@ class Job:
         return _wire.job(await self._request("jobs.get"))
 
     async def result(self, *, timeout: float | None = None) -> JobResult:
-        """Waits for the result, or raises the job's `CallError`. A time-out or a cancelled task ends only the wait."""
-        return _wire.job_result(await loaded(self._room_request, await self._wait(timeout)))
+        """Waits for the result, or raises the job's `CallError`. A time-out or a cancelled task ends only the wait.
+
+        The `timeout` includes the download of a result of up to 16 MiB. A larger one is downloaded by its `chunks`.
+        """
+        wire, left = await self._wait(timeout)
+        return await self._room.load(wire, _wire.job_result, left)
 
     async def save_result(self, path: str | os.PathLike[str], *, timeout: float | None = None) -> None:
-        """Waits like `result`, and writes a result of any size to a file."""
-        await save(self._room_request, await self._wait(timeout), path)
+        """Waits like `result`, and writes a result of any size to a file. After a time-out, a further call resumes the download."""
+        wire, left = await self._wait(timeout)
+        await self._room.save(wire, path, left)
 
-    async def _wait(self, timeout: float | None) -> Json:
-        return await self._request("jobs.wait", timeout_ms=_wire.timeout(timeout), takes_files=True)
+    async def _wait(self, timeout: float | None) -> tuple[Json, float | None]:
+        """Returns the result, and what is left of the time-out."""
+        start = time.monotonic()
+        wire = await self._request("jobs.wait", timeout_ms=_wire.timeout(timeout), takes_files=True)
+        return wire, None if timeout is None else timeout - (time.monotonic() - start)
 
     async def content(self) -> JobContent:
         """Fetches what was submitted. Fails as ``expired`` when the job has ended, and the queue no longer has it."""
-        return _wire.job_content(await loaded(self._room_request, await self._request("jobs.content", takes_files=True)))
+        return await self._room.load(await self._request("jobs.content", takes_files=True), _wire.job_content)
 
     async def cancel(self) -> bool:
         """Cancels the job, and returns false if it has ended before. A running job ends when its handler has stopped."""
@@ -60,7 +69,7 @@ class Job:
         return bool((await self._request("jobs.forget"))["changed"])
 
     async def _request(self, method: str, **params: object) -> Json:
-        return await self._room_request(method, {"id": self.id, **params})
+        return await self._room.request(method, {"id": self.id, **params})
 
 
 class BulkSubmitError(UnibusError):
@@ -75,14 +84,14 @@ class BulkSubmitError(UnibusError):
         """The jobs that were stored, which are the first ones of the list."""
 
 
-async def submit_all(request: RoomRequest, encoded: list[Json]) -> list[Job]:
+async def submit_all(room: Downloads, encoded: list[Json]) -> list[Job]:
     accepted: list[Job] = []
     try:
         for batch in _batches(encoded):
-            accepted += [Job(request, each) for each in (await request("jobs.submit_all", {"jobs": batch}))["jobs"]]
+            accepted += [Job(room, each) for each in (await room.request("jobs.submit_all", {"jobs": batch}))["jobs"]]
     except (UnibusError, TypeError, ValueError) as error:
         reason = error if isinstance(error, UnibusError) else UnibusError("invalid-params", str(error))
-        accepted += [Job(request, each) for each in reason._accepted]
+        accepted += [Job(room, each) for each in reason._accepted]
         failure = BulkSubmitError(reason.code, f"only the first {len(accepted)} of {len(encoded)} jobs were accepted: {reason.message}")
         failure.accepted, failure.status = accepted, reason.status
         raise failure from error

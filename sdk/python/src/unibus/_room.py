@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-import contextlib
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Literal, TypeVar
 
 from . import _wire
-from ._attempts import JobHandler, incoming_job, outcome_of, run_handler
+from ._attempts import JobHandler, incoming_job, run_handler
 from ._connection import Connection, Link, require
+from ._contents import Downloads, job_body
 from ._exchange import Exchange
-from ._files import Files, job_body
+from ._files import Copies, Files
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
 from ._jobs import Job, submit_all
@@ -49,7 +49,8 @@ class Room:
         self.info = info
         self.id = info.id
         self.subject = info.subject
-        self.files: Files = Files(self._request, self._read_file)
+        self.files: Files = Files(link, self._request, self._read_file)
+        self._downloads = Downloads(link, self._request, self._read_file)
         self._link = link
         self._hook = link.settings.hook
 
@@ -240,35 +241,36 @@ class Room:
         )
         params = _wire.job_options(request)
         operation = self._operation("submit", params)
-        with scope_of(self._hook, operation) if self._hook else NO_SCOPE, self._body(request) as body:
-            job = Job(self._request, await self._request("jobs.submit", self._with_headers(params, operation) | body))
+        with scope_of(self._hook, operation) if self._hook else NO_SCOPE, Copies(self._link) as copies:
+            body = await self._body(request, copies)
+            job = Job(self._downloads, await self._request("jobs.submit", self._with_headers(params, operation) | body))
             operation.job_id = job.id
             return job
 
     async def submit_all(self, requests: Iterable[JobRequest]) -> list[Job]:
         """Stores any number of jobs in their order. At the first that is refused, `BulkSubmitError` says which were accepted."""
-        with contextlib.ExitStack() as bodies:  # all are encoded first, so that a TypeError leaves nothing stored
-            return await self._submit_all([_wire.job_options(each) | bodies.enter_context(self._body(each)) for each in requests])
+        with Copies(self._link) as copies:  # all are encoded first, so that a TypeError leaves nothing stored
+            return await self._submit_all([_wire.job_options(each) | await self._body(each, copies) for each in requests])
 
-    def _body(self, request: JobRequest) -> contextlib.AbstractContextManager[Json]:
-        return job_body(_wire.either(request.content, request.json), self._link.hello)
+    def _body(self, request: JobRequest, copies: Copies) -> Awaitable[Json]:
+        return job_body(self._link, copies, _wire.either(request.content, request.json))
 
     def _read_file(self, name: str) -> Stream[bytes]:
         return self._begin("files.read", {"name": name}, _wire.chunk)
 
     async def _submit_all(self, encoded: list[Json]) -> list[Job]:
         if self._hook is None or not encoded:
-            return await submit_all(self._request, encoded)
+            return await submit_all(self._downloads, encoded)
         services = {each["service"] for each in encoded}
         operation = self._operation("submit", {"service": services.pop() if len(services) == 1 else ""})
         with scope_of(self._hook, operation):
             if operation.headers and self.info.queue:
                 encoded = [each | {"headers": each.get("headers", {}) | operation.headers} for each in encoded]
-            return await submit_all(self._request, encoded)
+            return await submit_all(self._downloads, encoded)
 
     async def job(self, id: str) -> Job:
         """Finds a job, or fails with ``job-not-found``. In a queue, the first six or more characters of its id are enough."""
-        return Job(self._request, await self._request("jobs.get", {"id": id}))
+        return Job(self._downloads, await self._request("jobs.get", {"id": id}))
 
     async def jobs(self, *phases: JobPhase, limit: int | None = None) -> list[JobInfo]:
         """Lists the jobs of a history, or those of a queue in these phases: by default the open and the failed ones.
@@ -316,7 +318,8 @@ class Room:
             headers=headers,
         )
         params = {"name": name, "cron": cron, "zone": zone, **_wire.job_options(request)}
-        with self._body(request) as body:
+        with Copies(self._link) as copies:
+            body = await self._body(request, copies)
             return _wire.schedule(await self._request("schedules.set", params | body))
 
     async def schedules(self) -> list[JobSchedule]:
@@ -344,9 +347,14 @@ class Room:
         """
 
         async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
-            job = await incoming_job(gateway, exchange, self.id, item)
+            job = await self._downloads_of(gateway).load(item, lambda wire: incoming_job(gateway, exchange, wire))
             result = await run_handler(handler, job, self._handler_scope("work", item, item["submitter"]))
-            return await outcome_of(gateway, exchange, result, self._link.hello)
+            with Copies(self._link) as copies:
+                body = await job_body(self._link, copies, result)
+                if "path" not in body:
+                    return body
+                await job.reply_file(body["path"], type=body.get("type"))
+                return {}
 
         self._check_queue_options(rate_limit)
         starts, period = (None, None) if rate_limit is None else rate_limit
@@ -390,6 +398,14 @@ class Room:
             return Stream(connection.gateway, connection.gateway.begin(method, {"room": self.id, **params}), parse, confirming=confirming)
 
         return self._link.on_loop(begin)
+
+    def _downloads_of(self, gateway: Gateway) -> Downloads:
+        """Returns the downloads for a handler's task, which runs on the gateway's loop and so cannot use a blocking link."""
+        return Downloads(
+            self._link,
+            lambda method, params: gateway.request(method, {"room": self.id, **params}),
+            lambda name: Stream(gateway, gateway.begin("files.read", {"room": self.id, "name": name}), _wire.chunk),
+        )
 
     def _begin_call(self, kind: type[_ReplyT], target: Json) -> _ReplyT:
         scope = DetachedScope(self._hook, self._operation("call", target)) if self._hook else None

@@ -5,11 +5,12 @@ from __future__ import annotations
 import enum
 import json
 import os
-from collections.abc import Mapping
-from dataclasses import KW_ONLY, dataclass, field
+from collections.abc import AsyncIterator, Mapping
+from dataclasses import KW_ONLY, dataclass, field, fields
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Literal
+from typing import TYPE_CHECKING, Any, Literal, SupportsIndex
 
+from ._chunks import Chunks, ChunkSource
 from ._errors import CallError
 
 Role = Literal["owner", "member"]
@@ -86,23 +87,73 @@ class StoredFile(FileNotice):
     expires_at: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
 class _JobData(Content):
-    """A content of any size. Beyond 16 MiB, `data`, `text` and `json` raise ``too-large``."""
+    """A content of any size. Beyond 16 MiB its slot `data` is empty, and its file stands for that in comparisons, repr and pickles."""
 
-    data: bytes = field(repr=False)
-    file: FileReference | None = field(default=None, kw_only=True)
-    """The stored file that holds a content of more than 896 KiB."""
+    __slots__ = ("_file", "_source")
+    _file: FileReference
+    _source: ChunkSource
 
-    def __post_init__(self) -> None:
-        if self.file and len(self.data) != self.file.size:
+    @property
+    def file(self) -> FileReference | None:
+        """The stored file that holds a content of more than 896 KiB."""
+        return getattr(self, "_file", None)
+
+    def chunks(self) -> Chunks:
+        """Returns the content piece by piece, whatever its size. Beyond 16 MiB, `data`, `text` and `json` raise ``too-large``."""
+        return Chunks(getattr(self, "_source", self._whole))
+
+    async def _whole(self) -> AsyncIterator[bytes]:
+        yield self.data
+
+    def _set_file(self, file: FileReference, data: bytes | None) -> None:
+        object.__setattr__(self, "_file", file)
+        if data is None:
             object.__delattr__(self, "data")
+        else:
+            object.__setattr__(self, "data", data)
+
+    def _read_with(self, source: ChunkSource) -> None:
+        object.__setattr__(self, "_source", source)
+
+    def _loaded(self) -> bytes | None:
+        try:
+            return self.data
+        except CallError:
+            return None
+
+    def _values(self) -> dict[str, Any]:
+        data = self._loaded()
+        return {"data": self.file if data is None else data} | {each.name: getattr(self, each.name) for each in fields(self)[1:]}
+
+    def __eq__(self, other: object) -> bool:
+        return self._values() == other._values() if isinstance(other, _JobData) and type(other) is type(self) else NotImplemented
+
+    def __hash__(self) -> int:
+        values = self._values()
+        return hash(tuple(values[each.name] for each in fields(self) if each.hash is not False))
+
+    def __repr__(self) -> str:
+        values = self._values()
+        return f"{type(self).__qualname__}({', '.join(f'{each.name}={values[each.name]!r}' for each in fields(self) if each.repr)})"
+
+    def __reduce_ex__(self, protocol: SupportsIndex) -> str | tuple[Any, ...]:
+        return (self._restore, (self._values(), self.file, self._loaded())) if self.file else super().__reduce_ex__(protocol)
+
+    @classmethod
+    def _restore(cls, values: dict[str, Any], file: FileReference, data: bytes | None) -> _JobData:
+        content = object.__new__(cls)
+        for name, value in values.items():
+            object.__setattr__(content, name, value)
+        content._set_file(file, data)
+        return content
 
     if not TYPE_CHECKING:
 
         def __getattr__(self, name: str) -> object:
-            if name == "data":
-                raise CallError("too-large", "the content has more than 16 MiB: use chunks() of the job, or save_result()")
+            if name == "data" and self.file:
+                reader = "chunks()" if hasattr(self, "_source") else f"room.files.read({self.file.id!r})"
+                raise CallError("too-large", f"the content has more than 16 MiB: read it with {reader}")
             return object.__getattribute__(self, name)
 
 
@@ -303,7 +354,7 @@ class JobInfo:
     errors: tuple[FailedAttempt, ...] = ()
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False, repr=False)
 class JobContent(_JobData):
     """What was submitted as a job, with the options that `JobInfo` lacks."""
 
@@ -313,7 +364,7 @@ class JobContent(_JobData):
     backoff: float | None
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False, repr=False)
 class JobResult(_JobData):
     """The result of a job, and the endpoint that signed it."""
 

@@ -114,8 +114,6 @@ def _instant(moment: datetime) -> str:
 
 
 def _data(wire: Json) -> bytes:
-    if "loaded" in wire:
-        return bytes(wire["loaded"])
     text: str | None = wire.get("text")
     return base64.urlsafe_b64decode(wire.get("data", "") + "==") if text is None else text.encode()
 
@@ -290,7 +288,6 @@ def job_content(wire: Json) -> values.JobContent:
     return values.JobContent(
         _data(wire),
         wire["type"],
-        file=reference(wire),
         headers=wire["headers"],
         lease=wire["lease_ms"] / 1000,
         time_limit=_seconds(wire.get("time_limit_ms")),
@@ -299,7 +296,7 @@ def job_content(wire: Json) -> values.JobContent:
 
 
 def job_result(wire: Json) -> values.JobResult:
-    return values.JobResult(_data(wire), wire["type"], file=reference(wire), worker=wire["worker"], attempt=wire["attempt"])
+    return values.JobResult(_data(wire), wire["type"], worker=wire["worker"], attempt=wire["attempt"])
 
 
 def schedule(wire: Json) -> values.JobSchedule:

@@ -1,17 +1,16 @@
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { inPieces, LOADED_BYTES, RECORD_BYTES, withoutData } from '../contents.js';
 import { CallError, JobSleep, UnibusError } from '../errors.js';
-import { chunksOf, isPath } from '../files.js';
 import { isAsyncIterable, type JsonCall, type JsonCallHandler, type QueueJob, type QueueJobHandler, readWhole } from '../incoming.js';
 import type { WithJson } from '../json.js';
 import { decodeStep, encodeStep, type StepStore, stepsOf } from '../steps.js';
-import type { Body, Content, Instance, JobBody } from '../types.js';
+import type { Body, Content, FileReference, Instance, JobBody } from '../types.js';
 import { decode, encodeBody } from '../wire.js';
 
 const ENDPOINT = 'UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY';
 const BYTES = 'application/octet-stream';
-const MOST_BYTES = 896 << 10;
 const MOST_STEPS = 1000;
 
 /** A call of the service `test`, without a deadline, that runs one handler without a node. */
@@ -100,6 +99,7 @@ class FakeStore implements StepStore {
 /** A job of the service `test` that runs a handler without a node. It keeps its steps from one `run` to the next. */
 export class FakeJob implements QueueJob {
   readonly #store = new FakeStore();
+  #reply: Body = '';
   #abort = new AbortController();
   readonly service: string = 'test';
   readonly id: string;
@@ -113,7 +113,11 @@ export class FakeJob implements QueueJob {
   /** The texts that the handler has given to `progress`. */
   readonly reports: readonly string[] = this.#store.reports;
   readonly json: QueueJob['json'] = () => JSON.parse(this.text);
-  readonly chunks: QueueJob['chunks'] = () => chunksOf(() => [this]);
+  readonly chunks: QueueJob['chunks'];
+  readonly file?: FileReference;
+  readonly replyFile: QueueJob['replyFile'] = async (path, options) => {
+    this.#reply = { type: options?.type ?? BYTES, data: readFileSync(path) };
+  };
   readonly progress: QueueJob['progress'] = (text) => stepsOf(this.#store, this.#abort).progress(text);
   readonly step: QueueJob['step'] = (name, work) => stepsOf(this.#store, this.#abort).step(name, work);
   readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#abort).sleep(name, durationMs);
@@ -135,6 +139,10 @@ export class FakeJob implements QueueJob {
     } = {},
   ) {
     ({ type: this.type, text: this.text, data: this.data } = contentOf(body));
+    const { data } = this;
+    this.chunks = () => inPieces(data);
+    if (data.length > RECORD_BYTES) this.file = { id: randomBytes(16).toString('hex'), size: data.length };
+    if (data.length > LOADED_BYTES) withoutData(this);
     this.id = options.id ?? randomBytes(16).toString('hex');
     this.attempt = options.attempt ?? 1;
     this.submitter = options.endpoint ?? ENDPOINT;
@@ -171,9 +179,10 @@ export class FakeJob implements QueueJob {
     const { signal } = this;
     try {
       signal.throwIfAborted();
+      this.#reply = '';
       const result = await handler(this);
       signal.throwIfAborted();
-      return contentOf(result ?? '');
+      return contentOf(result ?? this.#reply);
     } catch (error) {
       if (!signal.aborted) throw error;
       this.#abort = new AbortController();
@@ -185,7 +194,7 @@ export class FakeJob implements QueueJob {
 
 function limited(body: Body): WithJson<Content> {
   const content = contentOf(body);
-  if (content.data.length > MOST_BYTES) throw new CallError('too-large', `The value has more than ${MOST_BYTES} bytes`);
+  if (content.data.length > RECORD_BYTES) throw new CallError('too-large', `The value has more than ${RECORD_BYTES} bytes`);
   return content;
 }
 
@@ -194,6 +203,6 @@ function inLowerCase(headers: Record<string, string>): Record<string, string> {
 }
 
 function contentOf(body: JobBody): WithJson<Content> {
-  if (isPath(body)) return contentOf({ type: body.type ?? BYTES, data: readFileSync(body.path) });
+  if (body instanceof URL) return contentOf(readFileSync(body));
   return decode({ type: typeof body === 'string' ? 'text/plain' : BYTES, ...encodeBody(body) });
 }

@@ -5,15 +5,28 @@ from __future__ import annotations
 import inspect
 from collections.abc import Iterable
 from types import TracebackType
+from typing import TypeVar, cast
 
-from .. import _bus, _files, _jobs, _room, _services
+from .. import _bus, _files, _jobs, _room, _services, _streams
 from .._services import GRACE_SECONDS
-from .._values import Event, JobRequest, Message, PresenceEvent, RoomInfo
+from .._values import Event, JobRequest, Message, PresenceEvent, RoomInfo, _JobData
 from ._handlers import CallHandler, JobHandler, in_thread
 from ._link import BlockingLink
 from ._streams import Call, ReplyStream, Stream
 from ._twins import _LoopBound, _Twinned, blocking, converted, forwarded, run_here
 from ._waits import this_thread
+
+_DataT = TypeVar("_DataT", bound=_JobData)
+
+
+def _with_blocking_chunks(content: _DataT) -> _DataT:
+    data = content._loaded()
+    if data is None:
+        source = content._source
+        content._read_with(lambda: Stream(cast("_streams.Stream[bytes]", source())))
+    else:
+        content._read_with(lambda: [data])
+    return content
 
 
 class Job(_Twinned[_jobs.Job]):
@@ -29,9 +42,9 @@ class Job(_Twinned[_jobs.Job]):
         return repr(self._twin)
 
     info = blocking(_jobs.Job.info)
-    result = blocking(_jobs.Job.result)
+    result = converted(blocking(_jobs.Job.result), _with_blocking_chunks)
     save_result = blocking(_jobs.Job.save_result)
-    content = blocking(_jobs.Job.content)
+    content = converted(blocking(_jobs.Job.content), _with_blocking_chunks)
     cancel = blocking(_jobs.Job.cancel)
     retry = blocking(_jobs.Job.retry)
     forget = blocking(_jobs.Job.forget)

@@ -6,7 +6,6 @@ import asyncio
 import concurrent.futures
 import contextlib
 import contextvars
-import dataclasses
 import inspect
 import logging
 import threading
@@ -14,6 +13,7 @@ from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping
 from typing import Any, TypeVar, overload
 
 from .. import _attempts, _services, _wire
+from .._chunks import Chunks
 from .._errors import UnibusError
 from .._exchange import Home
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
@@ -94,6 +94,9 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
             self._cancellation.noticed = True
         return code
 
+    async def reply_file(self, path: str, type: str | None) -> None:
+        self._run(lambda: self._twin.reply_file(path, type))
+
     async def progress(self, text: str) -> None:
         self._run(lambda: self._twin.progress(text))
 
@@ -107,31 +110,31 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
         return self._run(lambda: self._twin.begin_sleep(name, duration))
 
 
+class _BlockingChunks(_HandlerBound[Chunks]):
+    def read(self) -> Iterator[bytes]:
+        chunks = aiter(self._twin)
+        with contextlib.suppress(StopAsyncIteration):
+            while True:
+                yield self._run(chunks.__anext__)
+
+
 class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancellable):
     """A job as its blocking handler gets it. A handler may run more than once: use `id` or `step` to make an effect happen once."""
 
-    _original: _HandlerBound[_attempts.IncomingJob]
-
     def __init__(self, job: _attempts.IncomingJob, cancellation: Cancellation) -> None:
-        fields = {field.name: getattr(job, field.name) for field in dataclasses.fields(job) if field.name != "data"}
-        fields["data"] = b"" if hasattr(job, "_read") else job.data
+        fields = job._values()
         super().__init__(**fields)
-        vars(self).update(
-            _twin=_attempts.IncomingJob(**fields), _cancellation=cancellation, _original=_HandlerBound(job, cancellation)
-        )  # a job is frozen
+        vars(self).update(_twin=_attempts.IncomingJob(**fields), _cancellation=cancellation)  # a job is frozen
+        if job.file:
+            self._set_file(job.file, job._loaded())
+        self._read_with(_BlockingChunks(job.chunks(), cancellation).read)
         attempt = _BlockingAttempt(job._attempt, cancellation)
         _attempts.attach(self, attempt)
         _attempts.attach(self._twin, attempt)
 
     progress = blocking(_attempts.IncomingJob.progress)
     sleep = blocking(_attempts.IncomingJob.sleep)
-
-    def chunks(self) -> Iterator[bytes]:
-        """Yields the content piece by piece, whatever its size."""
-        source = self._original._twin.chunks()
-        with contextlib.suppress(StopAsyncIteration):
-            while True:
-                yield self._original._run(source.__anext__)
+    reply_file = blocking(_attempts.IncomingJob.reply_file)
 
     def step(self, name: str, work: Callable[[], _T]) -> _T:
         """Returns the stored value of a step, or calls `work` on this thread and stores its value, which is bytes or a JSON value.

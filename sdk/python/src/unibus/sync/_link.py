@@ -72,6 +72,9 @@ class BlockingLink:
 
         return self._wait(call)
 
+    async def off_loop(self, work: Callable[[], _T]) -> _T:
+        return work()
+
     async def until_closed(self) -> None:
         self._wait(Connection.until_closed)
 

@@ -6,18 +6,19 @@ import asyncio
 import os
 import uuid
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import AsyncIterator, Mapping
 from pathlib import Path
 from types import MappingProxyType
 
 from .. import _wire, in_thread, sync
 from .._attempts import IncomingJob, JobHandler, attach, decode_step, encode_step, run_handler
+from .._contents import LOADED_BYTES, RECORD_BYTES
 from .._errors import CallError, UnibusError
 from .._services import CallHandler, IncomingCall, answer
-from .._values import ABSENT, Content, Instance, JobPayload, Payload
+from .._values import ABSENT, Content, FileReference, Instance, JobPayload, Payload
 
+_CHUNK_BYTES = 256 << 10
 _ENDPOINT = "UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY"
-_MOST_BYTES = 896 << 10
 _MOST_STEPS = 1000
 
 
@@ -71,9 +72,14 @@ class _FakeAttempt:
         self.steps = {name: encode_step(name, value) for name, value in steps.items()}
         self.sleeps: dict[str, float] = {}
         self.reports: list[str] = []
+        self.reply: Payload = ""
 
     def cancellation(self) -> str | None:
         return self.code
+
+    async def reply_file(self, path: str, type: str | None) -> None:
+        content = _content(Path(path))
+        self.reply = Content(content.data, type or content.type)
 
     async def progress(self, text: str) -> None:
         if len(text.encode()) > 256:
@@ -132,6 +138,10 @@ class FakeJob(IncomingJob):
             headers={key.lower(): value for key, value in (headers or {}).items()},
         )
         attach(self, _FakeAttempt(steps or {}))
+        if (size := len(body.data)) > RECORD_BYTES:
+            self._set_file(FileReference(id=uuid.uuid4().hex, size=size), body.data if size <= LOADED_BYTES else None)
+        if size > LOADED_BYTES:
+            self._read_with(lambda: _chunks(body.data))
 
     @property
     def steps(self) -> dict[str, object]:
@@ -163,12 +173,12 @@ class FakeJob(IncomingJob):
         """Runs a handler, and returns its result. Raises what the handler raises. After a sleep, it runs the handler again at once."""
         attempt = self._attempt
         while not attempt.code:
-            attempt.asleep = False
+            attempt.asleep, attempt.reply = False, ""
             attempt.task = asyncio.create_task(run_handler(handler, self))
             try:
                 result = await attempt.task
                 if not (attempt.asleep or attempt.code):
-                    return _content("" if result is None else result)
+                    return _content(attempt.reply if result is None else result)
             except asyncio.CancelledError:
                 if not attempt.code:
                     raise
@@ -180,9 +190,14 @@ class FakeJob(IncomingJob):
         return asyncio.run(self.run(in_thread(handler)))
 
 
+async def _chunks(data: bytes) -> AsyncIterator[bytes]:
+    for start in range(0, len(data), _CHUNK_BYTES):
+        yield data[start : start + _CHUNK_BYTES]
+
+
 def _limited(content: Content) -> Content:
-    if len(content.data) > _MOST_BYTES:
-        raise CallError("too-large", f"the value has {len(content.data)} bytes, more than {_MOST_BYTES}")
+    if len(content.data) > RECORD_BYTES:
+        raise CallError("too-large", f"the value has {len(content.data)} bytes, more than {RECORD_BYTES}")
     return content
 
 

@@ -22,10 +22,14 @@ interface GuideExample {
 
             import io.unibus.client.*;
             import io.unibus.client.call.*;
+            import io.unibus.client.file.*;
             import io.unibus.client.invitation.*;
             import io.unibus.client.job.*;
             import io.unibus.client.join.*;
             import io.unibus.client.reading.*;
+            import io.unibus.protocol.frame.MessageType;
+            import java.io.InputStream;
+            import java.nio.file.*;
             import java.time.*;
             import java.util.*;
             import java.util.concurrent.*;
@@ -51,7 +55,7 @@ interface GuideExample {
 
     void run(UnibusClient bus, BusRoom room, PrintStream output) throws Exception;
 
-    /** Compiles the first block of a page that contains the text. */
+    /** Compiles the first block of a page that contains the text. Its paths are within the directory. */
     static GuideExample compile(String page, String text, Path directory)
             throws IOException, ReflectiveOperationException {
         String block = Pattern.compile("(?s)```java\n(.*?)```")
@@ -61,7 +65,9 @@ interface GuideExample {
                 .filter(code -> code.contains(text))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(page + " has no example with " + text));
-        String body = block.replace("System.out", "out").replace("bus.run();", "");
+        String body = block.replace("System.out", "out")
+                .replace("bus.run();", "")
+                .replace("Path.of(", "Path.of(\"" + directory + "\", ");
         String name = "Example" + Integer.toHexString(block.hashCode());
         String code = SOURCE.replace("class Example", "class " + name).replace("BLOCK", body);
         Path source = Files.writeString(directory.resolve(name + ".java"), code);

@@ -12,6 +12,7 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobSchedule;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
@@ -88,6 +89,19 @@ final class GuidesIT {
         JobHandle article = jobs.submit("article", "tea");
         awaitValue(
                 Set.of("draft", "cool-off"), () -> Set.copyOf(article.details().steps()));
+    }
+
+    @Test
+    void files() throws Exception {
+        room = client.room("queue");
+        Files.writeString(directory.resolve("report.pdf"), "sales");
+        Path data = Files.writeString(directory.resolve("data.csv"), "a,b\n".repeat(250_000));
+
+        run("files.md", "FileUpload", "5\n");
+        run("large-jobs.md", "replyWith", "");
+
+        assertThat(directory.resolve("copy.pdf")).hasContent("sales");
+        assertThat(Files.mismatch(directory.resolve("copy.csv"), data)).isEqualTo(-1);
     }
 
     private void run(String page, String text, String expectedOutput) throws Exception {

@@ -36,7 +36,8 @@ final class Problems {
             case "room-not-found", "job-not-found", "unknown-stream", "unknown-service" -> 404;
             case "conflict", "state-in-use", "ambiguous-room", "cancelled", "ended", "room-without-history" -> 409;
             case "too-large" -> 413;
-            case "internal", "state-directory", "sealing" -> error.ran().isPresent() ? 502 : 500;
+            case "internal", "state-directory", "sealing", "local-file" ->
+                error.ran().isPresent() ? 502 : 500;
             case "no-worker", "busy", "overloaded", "outbox-full", "unreachable", "closed", "too-slow" -> 503;
             case "deadline", "outcome-unknown", "expired" -> 504;
             default -> 502;

@@ -79,7 +79,7 @@ public record Route(String method, String path, String operation, Body body, Lis
             get(ROOM + "/work/{service}", "work", OFFER + " rate_starts rate_period_ms confirms_end takes_files"),
             get(ROOM + "/files", "files.list", ""),
             post(ROOM + "/files/{name}", "files.put", Body.CONTENT, "keep_ms"),
-            get(ROOM + "/files/{name}", "files.get", ""),
+            get(ROOM + "/files/{name}", "files.get", "timeout_ms"),
             delete(ROOM + "/files/{name}", "files.delete"),
             get(ROOM + "/files/{name}/content", "files.read", ""),
             post("/streams/{stream}/reply", "reply", Body.CONTENT, ""),

@@ -1,10 +1,12 @@
 package io.unibus.gateway.operation;
 
+import io.unibus.client.CallException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
 import io.unibus.client.job.JobContent;
+import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
@@ -16,9 +18,14 @@ import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** The methods for stored files, and for the contents of jobs that are files. */
 final class FileOperations {
@@ -44,7 +51,7 @@ final class FileOperations {
         FutureTask<Boolean> task = new FutureTask<>(() -> {
             try {
                 request.succeed(work.run());
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | RuntimeException | Error e) {
                 request.fail(GatewayException.of(e));
             }
             return true;
@@ -64,6 +71,15 @@ final class FileOperations {
                 TRANSFERS.release();
             }
         });
+    }
+
+    /** Answers with work that stores jobs. An upload leaves this thread, which short requests share. */
+    static void storeJobs(OpenRequest request, List<JobRequest> jobs, Supplier<JsonMap> work) {
+        if (jobs.stream().anyMatch(job -> job.content().size() > JobRequest.MAX_BYTES)) {
+            request.gateway().threads().execute(() -> transfer(request, work::get));
+        } else {
+            request.succeed(work.get());
+        }
     }
 
     private static Optional<Path> pathOf(OpenRequest request, JsonMap params) {
@@ -100,19 +116,30 @@ final class FileOperations {
     }
 
     static void get(OpenRequest request, JsonMap params) {
+        Params.duration(params, "timeout_ms")
+                .filter(limit -> !limit.isZero())
+                .ifPresent(limit -> endAfter(request, limit));
         RoomFiles files = request.room(params).files();
+        String name = params.requiredText("name");
         Optional<Path> target = pathOf(request, params);
-        StoredFile file = files.find(params.requiredText("name"));
         if (target.isEmpty()) {
-            request.succeed(FileViews.file(file));
+            answer(request, () -> FileViews.file(files.find(name)));
         } else {
-            transfer(
-                    request,
-                    () -> FileViews.file(file)
-                            .with(
-                                    "path",
-                                    files.download(file.id(), target.get()).toString()));
+            transfer(request, () -> {
+                StoredFile file = files.find(name);
+                return FileViews.file(file)
+                        .with("path", files.download(file.id(), target.get()).toString());
+            });
         }
+    }
+
+    private static void endAfter(OpenRequest request, Duration limit) {
+        CompletableFuture<Boolean> timer = new CompletableFuture<>();
+        request.onEnd(() -> timer.cancel(false));
+        var unused = timer.completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS)
+                .thenRun(() -> request.abort(GatewayException.of(new CallException(
+                        CallException.DEADLINE,
+                        "the file was not downloaded within the time-out: give a longer one"))));
     }
 
     static void read(OpenRequest request, JsonMap params) {

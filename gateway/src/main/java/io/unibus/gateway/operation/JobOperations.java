@@ -20,6 +20,7 @@ import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,17 +45,11 @@ final class JobOperations {
     static void submit(OpenRequest request, JsonMap params) {
         JobRequest job = JobParams.request(request, params);
         JobQueue jobs = request.room(params).jobs();
-        if (job.content().size() > JobRequest.MAX_BYTES) {
-            request.gateway()
-                    .threads()
-                    .execute(() -> FileOperations.transfer(request, () -> view(jobs, jobs.submit(job))));
-        } else {
-            request.succeed(view(jobs, jobs.submit(job)));
-        }
+        FileOperations.storeJobs(request, List.of(job), () -> view(jobs, jobs.submit(job)));
     }
 
     /** Stores the jobs before the first that is malformed or refused, so that the length of {@code accepted} names that one. */
-    static JsonMap submitAll(OpenRequest request, JsonMap params) {
+    static void submitAll(OpenRequest request, JsonMap params) {
         if (params.get("jobs").isEmpty() || params.array("jobs").size() > MOST_SUBMITTED) {
             throw GatewayException.invalidParams(
                     "the field jobs must be an array of at most " + MOST_SUBMITTED + " jobs");
@@ -69,9 +64,12 @@ final class JobOperations {
                 wellFormed.add(JobParams.request(request, fields));
             }
         } catch (GatewayException | IllegalArgumentException | UncheckedIOException | ClientException e) {
-            throw GatewayException.of(e).with("accepted", store(jobs, wellFormed));
+            FileOperations.storeJobs(request, wellFormed, () -> {
+                throw GatewayException.of(e).with("accepted", store(jobs, wellFormed));
+            });
+            return;
         }
-        return Json.object().with("jobs", store(jobs, wellFormed));
+        FileOperations.storeJobs(request, wellFormed, () -> Json.object().with("jobs", store(jobs, wellFormed)));
     }
 
     private static Json store(JobQueue jobs, List<JobRequest> requests) {
@@ -150,14 +148,13 @@ final class JobOperations {
         return JobViews.stats(request.room(params).jobs().stats());
     }
 
-    static JsonMap schedule(OpenRequest request, JsonMap params) {
-        return JobViews.schedule(request.room(params)
-                .jobs()
-                .schedule(
-                        params.requiredText("name"),
-                        params.requiredText("cron"),
-                        JobParams.zone(params),
-                        JobParams.request(request, params)));
+    static void schedule(OpenRequest request, JsonMap params) {
+        JobQueue jobs = request.room(params).jobs();
+        String name = params.requiredText("name");
+        String cron = params.requiredText("cron");
+        ZoneId zone = JobParams.zone(params);
+        JobRequest job = JobParams.request(request, params);
+        FileOperations.storeJobs(request, List.of(job), () -> JobViews.schedule(jobs.schedule(name, cron, zone, job)));
     }
 
     static JsonMap schedules(OpenRequest request, JsonMap params) {

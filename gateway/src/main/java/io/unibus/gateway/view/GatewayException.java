@@ -103,7 +103,7 @@ public final class GatewayException extends RuntimeException {
         if (failure instanceof IOException local) {
             return local.getCause() instanceof ClientException client
                     ? of(client)
-                    : invalidParams(FileViews.explain(local));
+                    : new GatewayException("local-file", FileViews.explain(local));
         }
         if (failure instanceof IllegalArgumentException) {
             return invalidParams(String.valueOf(failure.getMessage()));

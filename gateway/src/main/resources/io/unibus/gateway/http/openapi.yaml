@@ -608,6 +608,7 @@ paths:
       parameters:
         - $ref: "#/components/parameters/room"
         - $ref: "#/components/parameters/name"
+        - $ref: "#/components/parameters/timeout_ms"
       responses:
         "200":
           description: Done.

@@ -5,11 +5,13 @@ import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
+import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.view.FileViews;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.chain.MemberName;
@@ -107,8 +109,8 @@ final class ServiceTools {
 
     private static JsonMap outcome(JobHandle job, ToolClock clock) {
         try {
-            byte[] result = job.await(clock.waitLeft()).bytes();
-            JsonMap done = describe(job.info()).with(UntrustedText.FIELD, UntrustedText.of(result, result.length));
+            JobContent result = job.await(clock.waitLeft()).content();
+            JsonMap done = describe(job.info()).with(UntrustedText.FIELD, beginningOf(result));
             return ToolResult.of(Json.object().with("job", done));
         } catch (ClientException e) {
             JobInfo info = job.info();
@@ -123,6 +125,16 @@ final class ServiceTools {
                 return ToolResult.of(Json.object().with("job", open));
             }
             return ToolResult.failure(e, Json.object().with("job", describe(info)));
+        }
+    }
+
+    /** Reads only as much of a result as a model is shown, since it may be a file of any size. */
+    private static JsonMap beginningOf(JobContent result) {
+        try (InputStream in = result.stream()) {
+            return UntrustedText.of(in.readNBytes(UntrustedText.MAX_BYTES), result.size())
+                    .withAll(FileViews.reference(result).orElse(Json.object()));
+        } catch (IOException e) {
+            throw e.getCause() instanceof ClientException cause ? cause : new UncheckedIOException(e);
         }
     }
 

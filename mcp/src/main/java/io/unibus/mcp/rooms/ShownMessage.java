@@ -1,6 +1,7 @@
 package io.unibus.mcp.rooms;
 
 import io.unibus.client.RoomMessage;
+import io.unibus.client.file.FileNotice;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.FileViews;
@@ -16,7 +17,7 @@ record ShownMessage(JsonMap json, boolean isMine, int size) {
     static ShownMessage of(RoomMessage message) {
         byte[] bytes = message.bytes();
         JsonMap content = message.file()
-                .map(file -> Json.object().with("file", FileViews.notice(file)))
+                .map(file -> Json.object().with("file", shown(file)))
                 .orElseGet(() -> UntrustedText.of(bytes, bytes.length));
         JsonMap json = message.sender()
                 .map(sender -> Json.object().with("sender", MemberJson.of(sender, message.senderName())))
@@ -32,6 +33,13 @@ record ShownMessage(JsonMap json, boolean isMine, int size) {
                                 : content.with("type", message.type().value()));
         return new ShownMessage(
                 json, message.isMine(), UntrustedText.render(json).length());
+    }
+
+    private static JsonMap shown(FileNotice file) {
+        return FileViews.notice(file)
+                .with(
+                        "name",
+                        UntrustedText.of(file.name(), UntrustedText.MAX_SIZE).requiredText("text"));
     }
 
     /** Returns its size, and never the content. */

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Locale;
@@ -83,6 +84,19 @@ final class DescribedGateway {
         assertThat(http.getContentType()).isEqualTo("application/problem+json");
         return http.getResponseCode() + " "
                 + described("#/components/schemas/Problem", textOf(http)).requiredText("code");
+    }
+
+    /** Announces a body without sending it, and returns the status line. */
+    String statusForLength(String request, long length) throws IOException {
+        URI address = URI.create(url);
+        try (Socket socket = new Socket(address.getHost(), address.getPort())) {
+            socket.setSoTimeout(30_000);
+            String head = "%s HTTP/1.1\r\nHost: %s\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n";
+            socket.getOutputStream()
+                    .write(head.formatted(request, address.getAuthority(), token, length)
+                            .getBytes(UTF_8));
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine();
+        }
     }
 
     private static String textOf(HttpURLConnection http) throws IOException {

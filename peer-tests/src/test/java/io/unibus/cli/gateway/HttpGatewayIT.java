@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -92,11 +93,25 @@ class HttpGatewayIT {
                 .isEqualTo(large.length());
         bob.ok("POST /rooms/team/files/a.json?keep_ms=600000", "{}");
         assertThat(bob.ok("GET /rooms/team/files/a.json").text("sender_name")).contains("Bob");
+        try (InputStream content =
+                bob.send("GET /rooms/team/files/large.txt/content", "").getInputStream()) {
+            assertThat(Arrays.mismatch(content.readAllBytes(), large.getBytes(UTF_8)))
+                    .isEqualTo(-1);
+        }
         bob.ok("DELETE /rooms/team/files/large.txt");
         assertThat(bob.ok("GET /rooms/team/files").array("files")).hasSize(1);
         assertThat(bob.refusal("GET /rooms/team/files/large.txt/content", "")).endsWith("file-not-found");
         String jobs = "{\"jobs\":[{\"service\":\"a\",\"path\":\"" + directory.resolve("bob.seed") + "\"}]}";
         assertThat(bob.refusal("POST /rooms/team/job-batches", jobs)).endsWith("invalid-params");
+    }
+
+    @Test
+    void onlyAFileMayExceedTheLimitOfBodies() throws IOException {
+        assertThat(bob.statusForLength("POST /rooms/team/jobs?service=a", (16 << 20) + 1))
+                .contains(" 413 ");
+        assertThat(bob.statusForLength("POST /rooms/team/messages", 3L << 30)).contains(" 413 ");
+        assertThat(bob.statusForLength("POST /rooms/team/files/huge", (64L << 30) + 1))
+                .contains(" 413 ");
     }
 
     @Test

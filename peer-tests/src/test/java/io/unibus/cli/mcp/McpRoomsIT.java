@@ -9,6 +9,7 @@ import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.file.FileUpload;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
@@ -207,6 +208,24 @@ final class McpRoomsIT {
         host.use("send", "'room':'queue','text':'said'");
         assertThat(texts(host.use("read", "'room':'queue','since_seconds':600")))
                 .containsExactly("said");
+    }
+
+    @Test
+    void filesAreShownByTheirIdsAndVisibleNames() throws IOException {
+        BusRoom queue = room("files", STORED.withQueue(STORED.history().orElseThrow()));
+        String id =
+                queue.files().put(FileUpload.of("a\u200Bb.txt", new byte[3])).id();
+        queue.jobs().work("large", job -> job.reply("x".repeat(1_000_000)));
+
+        JsonMap job = host.use("submit_job", "'room':'files','service':'large','wait_seconds':30")
+                .object("job")
+                .orElseThrow();
+
+        assertThat(textOf(job)).hasSize(30_000);
+        assertThat(job).asString().contains("\"cut\":true,\"bytes\":1000000", "\"file\":{\"id\":");
+        assertThat(host.use("read", "'room':'files','since_seconds':600"))
+                .asString()
+                .contains(id, "a[U+200B]b.txt", "\"size\":3");
     }
 
     @Test

@@ -1,0 +1,66 @@
+"""Moves the contents of jobs and results, which may be files, between this program and the gateway."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TypeVar
+
+from . import _wire
+from ._connection import Link, require
+from ._files import Copies, RoomRequest, absolute
+from ._streams import Stream
+from ._values import Content, JobPayload, _JobData
+from ._wire import Json
+
+_DataT = TypeVar("_DataT", bound=_JobData)
+
+RECORD_BYTES = 896 << 10
+LOADED_BYTES = 16 << 20
+
+
+async def job_body(link: Link, copies: Copies, content: JobPayload | None) -> Json:
+    """Returns the params of a job's content or result. A large one passes through a temporary file, since a line has a limit."""
+    if isinstance(content, os.PathLike):
+        require(link, "files", "files")
+        return {"path": absolute(content)}
+    data = content.data if isinstance(content, Content) else content
+    if not isinstance(data, str | bytes | bytearray | memoryview) or len(data) <= RECORD_BYTES or not link.hello.get("files"):
+        return _wire.payload(content)
+    plain = "text/plain" if isinstance(content, str) else "application/octet-stream"
+    path = await copies.of(data.encode() if isinstance(data, str) else data)
+    return {"path": path, "type": content.type if isinstance(content, Content) else plain}
+
+
+@dataclass(frozen=True)
+class Downloads:
+    """Fetches the contents of one room that the gateway has given as references to files."""
+
+    link: Link
+    request: RoomRequest
+    read: Callable[[str], Stream[bytes]]
+
+    async def load(self, wire: Json, parse: Callable[[Json], _DataT], timeout: float | None = None) -> _DataT:
+        """Parses a content, and fetches its bytes if they fit into memory."""
+        content, file = parse(wire), _wire.reference(wire)
+        if file is None:
+            return content
+        if file.size > LOADED_BYTES:
+            content._set_file(file, None)
+            content._read_with(lambda: self.read(file.id))
+            return content
+        with tempfile.TemporaryDirectory(prefix="unibus-", ignore_cleanup_errors=True) as directory:
+            path = Path(directory, "content")
+            await self.save(wire, path, timeout)
+            content._set_file(file, await self.link.off_loop(path.read_bytes))
+            return content
+
+    async def save(self, wire: Json, path: str | os.PathLike[str], timeout: float | None) -> None:
+        """Writes a content of any size to a file."""
+        if "file" in wire:
+            await self.request("files.get", {"name": wire["file"]["id"], "path": absolute(path), "timeout_ms": _wire.timeout(timeout)})
+        else:
+            await self.link.off_loop(lambda: Path(path).write_bytes(_wire.content(wire).data))
