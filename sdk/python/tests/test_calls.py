@@ -153,6 +153,11 @@ class CallsTest(BusTest):
     async def test_deadline_cancels_the_handler(self) -> None:
         handler = Endless()
         async with self.worker.serve("late", handler):
+            async with self.caller.stream("late", wait=True) as parts:  # a deadline during the search for a worker is no-worker
+                await anext(parts)
+            await handler.ended.wait()
+            handler.started.clear()
+            handler.ended.clear()
             with self.fails("deadline"):
                 await self.caller.request("late", timeout=0.3)
             await eventually(lambda: handler.ended.is_set() or not handler.started.is_set())

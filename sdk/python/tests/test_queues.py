@@ -156,7 +156,7 @@ class QueueTest(BusTest):
             may_end.set()
             await second.result()
             with self.fails("time-limit"):
-                await (await self.mine.submit("group", "hangs", time_limit=0.5, attempts=1)).result()
+                await (await self.mine.submit("group", "hangs", time_limit=2, attempts=1)).result()
         self.assertEqual(seen, ["hangs", "cancelled", "other", "next", "hangs", "time-limit"])
 
     @asynchronous

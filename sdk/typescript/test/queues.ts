@@ -99,7 +99,7 @@ test('a group waits until a cancelled handler has ended, and a time limit aborts
   mayEnd = true;
   await second.result();
 
-  await assert.rejects((await theirs.submit('group', 'hangs', { timeLimitMs: 500, attempts: 1 })).result(), { code: 'time-limit' });
+  await assert.rejects((await theirs.submit('group', 'hangs', { timeLimitMs: 2000, attempts: 1 })).result(), { code: 'time-limit' });
   assert.deepEqual(seen, ['hangs', 'cancelled', 'other', 'next', 'hangs', 'time-limit']);
 });
 

@@ -284,10 +284,10 @@ final class HttpPortIT {
 
     @Test
     void failuresSayWhatToDo() throws IOException {
-        ServerSocket stopped = scene.server();
+        int stopped = scene.stoppedPort();
         ServiceHandle offered = scene.expose(scene.bob, ServiceOffer.named("http/down"), HttpScene.url(stopped));
         Wire client = scene.connect(scene.listen(scene.alice, "http/down", HttpScene.PINNED));
-        stopped.close();
+
         assertThat(client.post("/", "x").message()).contains(" 502 ", "has not reached", "start it");
         offered.close();
         HttpScene.await(() -> HttpScene.offers(scene.alice, "http/down") == 0);
@@ -327,7 +327,9 @@ final class HttpPortIT {
         List<Wire> running = List.of(scene.accept(server), scene.accept(other));
 
         Wire waiting = scene.connect(balanced).post("/third", "held");
-        scene.connect(balanced).post("/abandoned", "x").socket().close();
+        Wire abandoned = scene.connect(balanced).post("/abandoned", "x");
+        abandoned.socket().shutdownOutput();
+        abandoned.awaitEnd();
         assertThat(scene.connect(balanced(Duration.ofMillis(100)))
                         .request("GET /")
                         .message())

@@ -63,8 +63,19 @@ final class HttpScene {
         return server;
     }
 
+    /** Returns a port that refuses connections. It stays bound, so that no other server can get it. */
+    int stoppedPort() throws IOException {
+        Socket holder = closeLater(new Socket());
+        holder.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        return holder.getLocalPort();
+    }
+
+    static String url(int port) {
+        return "http://127.0.0.1:" + port;
+    }
+
     static String url(ServerSocket server) {
-        return "http://127.0.0.1:" + server.getLocalPort();
+        return url(server.getLocalPort());
     }
 
     ServiceHandle expose(BusRoom room, ServiceOffer offer, String url) {
