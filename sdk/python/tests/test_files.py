@@ -53,7 +53,7 @@ class FilesTest(BusTest):
         job = await mine.submit("copy", self.folder / "in")
         result = await job.result()
         with self.fails("deadline"):
-            await job.save_result(self.folder / "late", timeout=0.001)
+            await job.save_result(self.folder / "out", timeout=0.001)
         await job.save_result(self.folder / "out", timeout=PATIENCE)
         self.assertTrue((self.folder / "out").read_bytes() == b"".join([chunk async for chunk in result.chunks()]) == LARGE)
         self.assertIn("size=17500000", repr(result))

@@ -46,16 +46,13 @@ export class Contents {
   /** Adds `chunks` to a received content. If that is a file, it also fetches the bytes, provided that they fit into memory. */
   async load<T extends Content>(content: T & { file?: FileReference }, options: Timed = {}): Promise<T & LargeContent> {
     const { file } = content;
-    let chunks: LargeContent['chunks'] = () => inPieces(content.data);
-    if (file && file.size > LOADED_BYTES) {
-      withJson(withoutData(content));
-      chunks = () => filesOf(this.#gateway, this.#room).read(file.id, options);
-    } else if (file) {
-      const data = new Uint8Array(await this.#download(file, options));
-      const text = { get: () => Buffer.from(data.buffer).toString(), enumerable: true };
-      withJson(Object.defineProperty(Object.assign(content, { data }), 'text', text));
+    if (!file) return withChunks(content);
+    if (file.size > LOADED_BYTES) {
+      return withChunks(withJson(withoutData(content)), () => filesOf(this.#gateway, this.#room).read(file.id, options));
     }
-    return Object.defineProperty(content, 'chunks', { value: chunks }) as T & LargeContent;
+    const data = new Uint8Array(await this.#download(file, options));
+    const text = { get: () => Buffer.from(data.buffer).toString(), enumerable: true };
+    return withChunks(withJson(Object.defineProperty(Object.assign(content, { data }), 'text', text)));
   }
 
   /** Goes through a path, since any number of those can wait. In the lane of requests, waits for results could hold up their own jobs. */
@@ -66,6 +63,10 @@ export class Contents {
       return await readFile(path);
     });
   }
+}
+
+export function withChunks<T extends Content>(content: T, chunks: LargeContent['chunks'] = () => inPieces(content.data)): T & LargeContent {
+  return Object.defineProperty(content, 'chunks', { value: chunks }) as T & LargeContent;
 }
 
 function partsOf(body: Body | undefined): { content: string | Uint8Array; type?: string } | undefined {

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import type { Contents } from './contents.js';
+import { type Contents, withChunks } from './contents.js';
 import { CallError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 import { absolute, withCopies } from './files.js';
 import type { Gateway, Lane } from './gateway.js';
@@ -119,7 +119,9 @@ export class IncomingStream {
   /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
   async work(handler: QueueJobHandler, contents: Contents): Promise<Answer> {
     const job = this.#asJob();
-    const result = (await handler(await contents.load(job, { signal: job.signal }))) ?? undefined;
+    const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
+    job.signal.throwIfAborted(); // a handler that begins later would miss the event
+    const result = (await handler(loaded)) ?? undefined;
     if (contents.isInline(result)) return result;
     await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
   }

@@ -42,7 +42,7 @@ class Job:
         return await self._room.load(wire, _wire.job_result, left)
 
     async def save_result(self, path: str | os.PathLike[str], *, timeout: float | None = None) -> None:
-        """Waits like `result`, and writes a result of any size to a file. After a time-out, a further call resumes the download."""
+        """Waits like `result`, and writes a result of any size to a file. The `timeout` includes the download."""
         wire, left = await self._wait(timeout)
         await self._room.save(wire, path, left)
 

@@ -20,8 +20,12 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -42,41 +46,54 @@ final class FileOperations {
 
     private FileOperations() {}
 
-    interface Work {
-        JsonMap run() throws IOException, InterruptedException;
-    }
-
-    /** Answers a request with work on this thread, which the end of the request interrupts. */
-    private static void answer(OpenRequest request, Work work) {
-        FutureTask<Boolean> task = new FutureTask<>(() -> {
-            try {
-                request.succeed(work.run());
-            } catch (IOException | RuntimeException | Error e) {
-                request.fail(GatewayException.of(e));
-            }
-            return true;
-        });
+    /**
+     * Answers a request with work on this thread, which the end of the request or a time-out interrupts. The time-out is reported when
+     * the work has stopped, so that the program can use the same path again at once.
+     */
+    private static void answer(OpenRequest request, Optional<Duration> timeout, Callable<JsonMap> work) {
+        FutureTask<JsonMap> task = new FutureTask<>(work);
+        CompletableFuture<Boolean> timer = new CompletableFuture<>();
+        var unused = timer.thenRun(() -> task.cancel(true));
+        if (timeout.isPresent()) {
+            var unusedTimer = timer.completeOnTimeout(true, timeout.get().toMillis(), TimeUnit.MILLISECONDS);
+        }
         request.onCutShort(() -> task.cancel(true));
         task.run();
-        boolean unused = Thread.interrupted();
+        timer.cancel(false);
+        boolean unusedInterrupt = Thread.interrupted();
+        try {
+            request.succeed(task.get());
+        } catch (CancellationException e) {
+            request.fail(GatewayException.of(new CallException(
+                    CallException.DEADLINE, "the file was not downloaded within the time-out: give a longer one")));
+        } catch (ExecutionException e) {
+            request.fail(
+                    e.getCause() instanceof InterruptedException
+                            ? GatewayException.closed()
+                            : GatewayException.of(Objects.requireNonNull(e.getCause())));
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("the task is done, so nothing waits", e);
+        }
     }
 
     /** Answers like {@link #answer}, when it is the turn of this transfer. */
-    static void transfer(OpenRequest request, Work work) {
-        answer(request, () -> {
-            TRANSFERS.acquire();
-            try {
-                return work.run();
-            } finally {
-                TRANSFERS.release();
-            }
-        });
+    static void transfer(OpenRequest request, Supplier<JsonMap> work) {
+        answer(request, Optional.empty(), () -> inTurn(work));
+    }
+
+    private static JsonMap inTurn(Supplier<JsonMap> work) throws InterruptedException {
+        TRANSFERS.acquire();
+        try {
+            return work.get();
+        } finally {
+            TRANSFERS.release();
+        }
     }
 
     /** Answers with work that stores jobs. An upload leaves this thread, which short requests share. */
     static void storeJobs(OpenRequest request, List<JobRequest> jobs, Supplier<JsonMap> work) {
         if (jobs.stream().anyMatch(job -> job.content().size() > JobRequest.MAX_BYTES)) {
-            request.gateway().threads().execute(() -> transfer(request, work::get));
+            request.gateway().threads().execute(() -> transfer(request, work));
         } else {
             request.succeed(work.get());
         }
@@ -116,30 +133,22 @@ final class FileOperations {
     }
 
     static void get(OpenRequest request, JsonMap params) {
-        Params.duration(params, "timeout_ms")
-                .filter(limit -> !limit.isZero())
-                .ifPresent(limit -> endAfter(request, limit));
+        Optional<Duration> timeout = Params.duration(params, "timeout_ms").filter(limit -> !limit.isZero());
         RoomFiles files = request.room(params).files();
         String name = params.requiredText("name");
         Optional<Path> target = pathOf(request, params);
-        if (target.isEmpty()) {
-            answer(request, () -> FileViews.file(files.find(name)));
-        } else {
-            transfer(request, () -> {
-                StoredFile file = files.find(name);
-                return FileViews.file(file)
-                        .with("path", files.download(file.id(), target.get()).toString());
-            });
-        }
+        answer(
+                request,
+                timeout,
+                () -> target.isEmpty()
+                        ? FileViews.file(files.find(name))
+                        : inTurn(() -> save(files, name, target.get())));
     }
 
-    private static void endAfter(OpenRequest request, Duration limit) {
-        CompletableFuture<Boolean> timer = new CompletableFuture<>();
-        request.onEnd(() -> timer.cancel(false));
-        var unused = timer.completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS)
-                .thenRun(() -> request.abort(GatewayException.of(new CallException(
-                        CallException.DEADLINE,
-                        "the file was not downloaded within the time-out: give a longer one"))));
+    private static JsonMap save(RoomFiles files, String name, Path target) {
+        StoredFile file = files.find(name);
+        return FileViews.file(file)
+                .with("path", files.download(file.id(), target).toString());
     }
 
     static void read(OpenRequest request, JsonMap params) {
@@ -148,7 +157,10 @@ final class FileOperations {
                     "overloaded", MOST_READS + " files are being read as streams: close some, or save them to paths");
         }
         try {
-            answer(request, () -> passParts(request, request.room(params).files(), params.requiredText("name")));
+            answer(
+                    request,
+                    Optional.empty(),
+                    () -> passParts(request, request.room(params).files(), params.requiredText("name")));
         } finally {
             READS.release();
         }

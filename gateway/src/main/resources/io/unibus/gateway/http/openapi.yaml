@@ -725,7 +725,7 @@ components:
         "405": [method-not-allowed]
         "409": [ambiguous-room, cancelled, conflict, ended, state-in-use]
         "413": [too-large]
-        "500": [internal, sealing, state-directory]
+        "500": [internal, local-file, sealing, state-directory]
         "502": [abandoned, bad-options, dropped, failed, line-too-long, no-identity, outdated-library, parse-error,
           peer-lost, room-forged, room-forked, room-rolled-back, unexpected-answer, unknown-call, unknown-method,
           untrusted-node]
