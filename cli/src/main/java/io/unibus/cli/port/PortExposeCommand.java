@@ -135,7 +135,8 @@ final class PortExposeCommand extends BusRoomCommand {
         }
         return ServiceOffer.named(new PortService(name, form).service())
                 .description(description)
-                .concurrency((int) concurrency);
+                .concurrency((int) concurrency)
+                .bufferLimit(PortService.BUFFER_BYTES);
     }
 
     /**

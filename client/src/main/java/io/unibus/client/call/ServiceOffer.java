@@ -7,6 +7,7 @@ import io.unibus.protocol.message.MessageLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -32,14 +33,21 @@ public final class ServiceOffer {
     private final int concurrency;
     private final Set<Endpoint> allowed;
     private final Optional<StartRate> rateLimit;
+    private final OptionalLong bufferLimit;
 
     private ServiceOffer(
-            String name, String description, int concurrency, Set<Endpoint> allowed, Optional<StartRate> rateLimit) {
+            String name,
+            String description,
+            int concurrency,
+            Set<Endpoint> allowed,
+            Optional<StartRate> rateLimit,
+            OptionalLong bufferLimit) {
         this.name = MessageLimits.requireService(name);
         this.description = MessageLimits.requireDescription(description);
         this.concurrency = MessageLimits.requireCapacity(concurrency);
         this.allowed = allowed;
         this.rateLimit = rateLimit;
+        this.bufferLimit = bufferLimit;
     }
 
     /**
@@ -49,17 +57,17 @@ public final class ServiceOffer {
      * @throws MalformedException when it has another form, as do the options when their value is out of range
      */
     public static ServiceOffer named(String name) {
-        return new ServiceOffer(name, "", DEFAULT_CONCURRENCY, Set.of(), Optional.empty());
+        return new ServiceOffer(name, "", DEFAULT_CONCURRENCY, Set.of(), Optional.empty(), OptionalLong.empty());
     }
 
     /** Sets what members see beside the name, at most 256 characters. */
     public ServiceOffer description(String text) {
-        return new ServiceOffer(name, text, concurrency, allowed, rateLimit);
+        return new ServiceOffer(name, text, concurrency, allowed, rateLimit, bufferLimit);
     }
 
     /** Sets the number of handlers that run at once, from 1 to 1,024. A further call goes to another worker, or is {@code busy}. */
     public ServiceOffer concurrency(int handlers) {
-        return new ServiceOffer(name, description, handlers, allowed, rateLimit);
+        return new ServiceOffer(name, description, handlers, allowed, rateLimit, bufferLimit);
     }
 
     /**
@@ -72,7 +80,7 @@ public final class ServiceOffer {
             throw new IllegalArgumentException(
                     "name at least one caller, or leave out allow(...) to serve all members");
         }
-        return new ServiceOffer(name, description, concurrency, Set.copyOf(List.of(callers)), rateLimit);
+        return new ServiceOffer(name, description, concurrency, Set.copyOf(List.of(callers)), rateLimit, bufferLimit);
     }
 
     /**
@@ -80,11 +88,30 @@ public final class ServiceOffer {
      * limit. It needs a queue, and is not for calls.
      */
     public ServiceOffer rateLimit(int starts, Duration period) {
-        return new ServiceOffer(name, description, concurrency, allowed, Optional.of(new StartRate(starts, period)));
+        return new ServiceOffer(
+                name, description, concurrency, allowed, Optional.of(new StartRate(starts, period)), bufferLimit);
     }
 
     public Optional<StartRate> rateLimit() {
         return rateLimit;
+    }
+
+    /**
+     * Limits the bytes that all running calls hold in memory, unread by the handler or unconfirmed by the caller. By default, each call
+     * may hold 1 MiB in each direction. Beyond the limit, calls of the member that has the most fail as {@code overloaded}. It is not for jobs.
+     *
+     * @throws IllegalArgumentException when it is less than 4 MiB
+     */
+    public ServiceOffer bufferLimit(long bytes) {
+        if (bytes < 4 << 20) {
+            throw new IllegalArgumentException(
+                    "the buffer limit must be at least 4 MiB, or single calls would exceed it");
+        }
+        return new ServiceOffer(name, description, concurrency, allowed, rateLimit, OptionalLong.of(bytes));
+    }
+
+    public OptionalLong bufferLimit() {
+        return bufferLimit;
     }
 
     /** Returns the members that are served; empty if all are. */

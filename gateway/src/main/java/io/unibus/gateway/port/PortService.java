@@ -14,6 +14,9 @@ public record PortService(String name, Form form) {
     /** The connections that one end carries at once. Their buffers fit into the launcher's heap. */
     public static final int MOST_CONNECTIONS = 512;
 
+    /** The bytes that wait in all connections of an exposed port: 96 MiB with the launcher's heap. */
+    public static final long BUFFER_BYTES = Runtime.getRuntime().maxMemory() / 8 * 3;
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,48}");
 
     /** The protocols that a port carries. */

@@ -190,6 +190,11 @@ public final class RemotePort {
 
     /** Returns the failure of a call with what a user can do about it. */
     public CallException explain(CallException failure) {
+        if (failure.getCause() instanceof UnreachableException) {
+            return new CallException(
+                    failure.code(),
+                    "`unibus port connect` reaches no node of the bus: check this machine's network, and `unibus status`");
+        }
         return switch (failure.code()) {
             case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE ->
                 changedForm().orElseGet(() -> notOffered(service.service(), members, offering()));

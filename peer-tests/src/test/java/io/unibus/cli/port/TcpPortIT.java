@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BusRoom;
+import io.unibus.client.CallException;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.ServiceHandle;
@@ -36,6 +37,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -184,6 +186,32 @@ final class TcpPortIT {
 
         calls.subList(0, 32).forEach(OutgoingCall::cancel);
         beyond.get(SOON_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Test
+    void memberWhoFillsTheBuffersLosesItsOwnCalls() throws Exception {
+        CountDownLatch mayRead = new CountDownLatch(1);
+        own(rooms.get(1).serve(offer().bufferLimit(9 << 19), call -> {
+            call.send("taken");
+            mayRead.await();
+            call.reply(String.valueOf(call.bytes().length));
+        }));
+        Semaphore shed = new Semaphore(0);
+        List<OutgoingCall> calls = Stream.of(0, 2, 2, 2, 2, 2, 2)
+                .map(member ->
+                        own(rooms.get(member).call(CallRequest.to("tcp/" + name).waitForWorker(true))))
+                .toList();
+        for (OutgoingCall call : calls) {
+            assertThat(call.next()).isPresent();
+            call.whenFailed(failure ->
+                    shed.release(failure instanceof CallException e && e.code().equals("overloaded") ? 1 : 0));
+            call.send(MessageType.BYTES, new byte[1 << 20]);
+        }
+
+        assertThat(shed.tryAcquire(3, SOON_MILLIS, TimeUnit.MILLISECONDS)).isTrue();
+        mayRead.countDown();
+        calls.get(0).finish();
+        assertThat(calls.get(0).text()).isEqualTo("1048576");
     }
 
     @Test

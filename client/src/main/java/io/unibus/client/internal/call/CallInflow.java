@@ -23,6 +23,16 @@ final class CallInflow {
     private long reportedParts;
     private long reportedBytes;
     private boolean hasEnded;
+    private boolean copiesAll;
+
+    /** Lets no part keep its frame in memory, so that {@link #heldBytes} is all that it holds. */
+    void copyAll() {
+        copiesAll = true;
+    }
+
+    long heldBytes() {
+        return receivedBytes - takenBytes + (long) waiting.size() * PART_OVERHEAD;
+    }
 
     /** Accepts a part if it is the next one and within the window, and returns whether it did. */
     @SuppressWarnings("ByteBufferBackingArray") // only its length counts
@@ -38,7 +48,7 @@ final class CallInflow {
         receivedBytes += bytes.remaining();
         // A small part must not keep a large frame in memory.
         boolean isSmall = bytes.remaining() + PART_OVERHEAD < bytes.array().length / 4;
-        waiting.add(isSmall ? withCopy(part) : part);
+        waiting.add(isSmall || copiesAll ? withCopy(part) : part);
         return true;
     }
 

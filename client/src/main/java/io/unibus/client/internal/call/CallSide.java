@@ -156,6 +156,7 @@ abstract class CallSide {
             case CallException.PEER_LOST -> new CallException(code, "the other side has not heard this one for 30 s");
             case CallException.UNKNOWN_CALL -> new CallException(code, "the other side no longer knows the call");
             case CallException.REMOVED -> new CallException(code, "the other side is no longer a member of the room");
+            case ServiceBuffers.OVERLOADED -> ServiceBuffers.overloaded();
             default -> new CallException(CallException.CANCELLED, "the other side has cancelled the call");
         };
     }

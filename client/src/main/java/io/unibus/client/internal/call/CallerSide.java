@@ -1,6 +1,7 @@
 package io.unibus.client.internal.call;
 
 import io.unibus.client.CallException;
+import io.unibus.client.UnreachableException;
 import io.unibus.client.call.CallReply;
 import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
@@ -286,11 +287,19 @@ final class CallerSide extends CallSide {
         String who = request.instance()
                 .map(id -> "no instance with the id " + id)
                 .orElse(request.workers().isEmpty() ? "nobody" : "none of the named members");
-        return setback.orElseGet(() -> new CallException(
+        return setback.orElseGet(() -> couldAsk
+                ? new CallException(
+                        CallException.NO_WORKER,
+                        who + " offers " + request.service() + " in this room now: `unibus who` shows who is there")
+                : withoutNode());
+    }
+
+    private CallException withoutNode() {
+        CallException error = new CallException(
                 CallException.NO_WORKER,
-                couldAsk
-                        ? who + " offers " + request.service() + " in this room now: `unibus who` shows who is there"
-                        : "no worker of " + request.service() + " was reached in time: is a node of the bus running?"));
+                "no worker of " + request.service() + " was reached in time: is a node of the bus running?");
+        error.initCause(new UnreachableException("no node has passed on the search for a worker"));
+        return error;
     }
 
     @Override

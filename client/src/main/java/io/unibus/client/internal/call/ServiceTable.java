@@ -47,11 +47,14 @@ final class ServiceTable {
         final CallHandler handler;
         final Announcement.Service announced;
         final ServiceSlots slots;
+        final Optional<ServiceBuffers> buffers;
 
         Service(ServiceOffer offer, CallHandler handler) {
             this.offer = offer;
             this.handler = handler;
             this.slots = new ServiceSlots(clock, offer.concurrency());
+            this.buffers =
+                    offer.bufferLimit().stream().mapToObj(ServiceBuffers::new).findAny();
             this.announced = new Announcement.Service(offer.name(), offer.description(), offer.concurrency(), false);
         }
 
@@ -146,6 +149,7 @@ final class ServiceTable {
                 finish(call, CallException.BUSY, "all workers of " + name + " are busy: try again later");
             } else if (!isTicket) {
                 running++;
+                service.buffers.ifPresent(buffers -> buffers.add(call));
                 clock.runtime().executor(ClientRuntime.Work.CALLS).execute(() -> run(service, call));
             }
         }
@@ -164,6 +168,7 @@ final class ServiceTable {
             boolean unused = Thread.interrupted();
             service.slots.release(); // before the end goes out, so that the caller's next call finds the place free
             running--;
+            service.buffers.ifPresent(buffers -> buffers.remove(call));
             isWanted = !call.isOver();
             if (isWanted) {
                 finish(

@@ -15,6 +15,7 @@ final class WorkerSide extends CallSide {
     private final InstanceInfo caller;
     private @Nullable Thread handler;
     private Runnable onEnd = () -> {};
+    private @Nullable ServiceBuffers buffers;
     private boolean isHeld;
     private boolean isHalfClosed;
 
@@ -56,6 +57,39 @@ final class WorkerSide extends CallSide {
         handler = thread;
     }
 
+    void countIn(ServiceBuffers shared) {
+        buffers = shared;
+        in.copyAll();
+    }
+
+    long heldBytes() {
+        return in.heldBytes() + out.heldBytes();
+    }
+
+    @Override
+    boolean mayHold(int length) {
+        if (buffers == null) {
+            return true;
+        }
+        if (buffers.isTight() && !out.isAcknowledged()) {
+            return false;
+        }
+        buffers.grew(length);
+        return true;
+    }
+
+    /** Ends the call, and frees the parts that its handler has not read. */
+    void discard(CallException reason) {
+        abort(reason);
+        dropUnread();
+    }
+
+    private void dropUnread() {
+        while (in.hasWaiting()) {
+            CallMessage.Part unused = in.take();
+        }
+    }
+
     /** Keeps a call open without a handler. It then takes no body. */
     void hold(Runnable released) {
         onEnd = released;
@@ -70,9 +104,7 @@ final class WorkerSide extends CallSide {
      */
     void finish(String code, String text, Runnable released) {
         onEnd = released;
-        while (in.hasWaiting()) {
-            CallMessage.Part unused = in.take();
-        }
+        dropUnread();
         out.end(code, text);
         signal();
         wake();
@@ -80,10 +112,14 @@ final class WorkerSide extends CallSide {
 
     @Override
     void receive(CallMessage message, long now) {
+        int length = message instanceof CallMessage.Part part ? part.bytes().remaining() : 0; // a copy consumes them
         // No body is acknowledged after the end, not even an empty one, so that a caller keeps it for the next worker.
         if (!(out.hasEnded() || isHeld)
                 || !(message instanceof CallMessage.Part || message instanceof CallMessage.End)) {
             super.receive(message, now);
+        }
+        if (buffers != null && message instanceof CallMessage.Part) {
+            buffers.grew(length);
         }
     }
 

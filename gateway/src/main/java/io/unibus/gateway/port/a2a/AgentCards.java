@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -30,6 +31,8 @@ import java.util.stream.Stream;
 public final class AgentCards {
     private static final String WELL_KNOWN = "/.well-known/agent-card.json";
     private static final int MOST_BYTES = 1 << 20;
+    private static final int MOST_REDIRECTS = 5;
+    private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
     private static final int DESCRIPTION_LENGTH = 256;
     private static final Duration DESCRIPTION_LIMIT = Duration.ofSeconds(10);
 
@@ -70,8 +73,9 @@ public final class AgentCards {
     }
 
     private String fetchDescription() throws IOException {
-        try (ForwardResponse response =
-                server.get(server.prefix() + WELL_KNOWN, List.of(new HttpField("A2A-Version", "1.0")))) {
+        try (ForwardResponse response = follow(
+                server.prefix() + WELL_KNOWN,
+                target -> server.get(target, List.of(new HttpField("A2A-Version", "1.0"))))) {
             if (response.status() != 200) {
                 throw new IOException("the status is " + response.status());
             }
@@ -92,14 +96,13 @@ public final class AgentCards {
             throws IOException, InterruptedException {
         List<HttpField> fields = without(PARTIAL, head.fields());
         fields.add(new HttpField("Accept-Encoding", "identity"));
-        RequestHead whole = new RequestHead(
-                head.method().equals("HEAD") ? "GET" : head.method(),
-                (head.path().equals(WELL_KNOWN) ? server.prefix() : "") + head.target(),
-                fields,
-                head.length(),
-                false,
-                head.origin());
-        try (ForwardResponse response = request.send(whole, body)) {
+        String first = (head.path().equals(WELL_KNOWN) ? server.prefix() : "") + head.target();
+        String method = head.method().equals("HEAD") ? "GET" : head.method();
+        CardFetch fetch = target ->
+                request.send(new RequestHead(method, target, fields, head.length(), false, head.origin()), body);
+        // A caller that follows the redirect of a request with a body sends that body again, which shows what it asks
+        // for.
+        try (ForwardResponse response = head.length() == 0 ? follow(first, fetch) : fetch.at(first)) {
             if (response.status() == 200) {
                 respondRewritten(request, response, isRpc);
             } else {
@@ -112,6 +115,27 @@ public final class AgentCards {
                     "The agent's card cannot be used: " + e.getMessage()
                             + ". Give `unibus port expose` the base URL of an agent of A2A 1.0.");
         }
+    }
+
+    private interface CardFetch {
+        ForwardResponse at(String target) throws IOException;
+    }
+
+    /** Follows redirects here, since the caller's request for the new path would not be recognised as one for a card. */
+    private ForwardResponse follow(String first, CardFetch fetch) throws IOException {
+        String target = first;
+        for (int redirects = 0; redirects <= MOST_REDIRECTS; redirects++) {
+            ForwardResponse response = fetch.at(target);
+            if (!REDIRECTS.contains(response.status())) {
+                return response;
+            }
+            try (response) {
+                target = server.redirectTarget(
+                                target, response.field("location").orElse(""))
+                        .orElseThrow(() -> new MalformedJsonException("a redirect leads out of the exposed URL"));
+            }
+        }
+        throw new MalformedJsonException("it is behind more than " + MOST_REDIRECTS + " redirects");
     }
 
     private void respondRewritten(ExposedRequest request, ForwardResponse response, boolean isRpc) throws IOException {

@@ -1,4 +1,4 @@
-/** What an HTTP port adds for an agent of A2A 1.0, so that no traffic leaves the room. All of it runs at the agent's end. */
+/** The rules of an HTTP port for an agent of A2A 1.0, which keep its traffic in the room. They apply at the agent's end. */
 @NullMarked
 package io.unibus.gateway.port.a2a;
 

@@ -10,6 +10,7 @@ import io.unibus.gateway.loopback.HttpProblem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,21 @@ public final class TargetServer {
     /** Returns whether callers may use a path, which is not decoded. */
     public boolean contains(String path) {
         return prefix.isEmpty() || ((path + "/").startsWith(prefix + "/") && HttpTarget.staysBelow(path));
+    }
+
+    /** Returns the path and query to which a redirect leads; empty if callers may not go there. */
+    public Optional<String> redirectTarget(String from, String location) {
+        try {
+            URI next = new URI(origin + from).resolve(new URI(location));
+            String query = next.getRawQuery() == null ? "" : "?" + next.getRawQuery();
+            return origin.equalsIgnoreCase(next.getScheme() + "://" + next.getRawAuthority())
+                            && next.getRawPath().startsWith("/")
+                            && contains(next.getRawPath())
+                    ? Optional.of(next.getRawPath() + query)
+                    : Optional.empty();
+        } catch (URISyntaxException e) {
+            return Optional.empty();
+        }
     }
 
     /** Sends a request of this process itself. */

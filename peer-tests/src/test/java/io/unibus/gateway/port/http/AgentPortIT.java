@@ -7,6 +7,7 @@ import io.unibus.gateway.port.a2a.AgentCards;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,6 +61,41 @@ final class AgentPortIT {
     void fittingCardKeepsItsBytesAndSignatures() throws IOException {
         String card = cardAt("http://localhost:1/a");
         assertThat(fetch(card, "Accept-Encoding: gzip")).endsWith(json(card));
+    }
+
+    @Test
+    void cardBehindRedirectsIsRewritten() throws IOException {
+        Wire client = scene.connect(port).request("GET " + CARD);
+        redirect("../moved");
+        assertThat(redirect(HttpScene.url(agent) + "/a/final?v=1")).startsWith("GET /a/moved ");
+        Wire served = scene.accept(agent);
+        assertThat(served.head()).startsWith("GET /a/final?v=1 ");
+        served.answer(json(cardAt(HttpScene.url(agent) + "/a")));
+
+        assertThat(client.message()).contains(" 200 ", "http://localhost:1/a");
+    }
+
+    @Test
+    void redirectOfACardStaysBelowTheUrlAndEnds() throws IOException {
+        Wire client = scene.connect(port);
+        for (String location : List.of("/b", "/a/%2e%2e/b", HttpScene.url(scene.server()) + "/a", "a b")) {
+            client.request("GET " + CARD);
+            redirect(location);
+            assertThat(client.message()).as(location).contains(" 502 ", "leads out of");
+        }
+        client.request("GET " + CARD);
+        for (int i = 0; i < 6; i++) {
+            redirect("/a/again");
+        }
+        assertThat(client.message()).contains(" 502 ", "more than 5 redirects");
+    }
+
+    /** Redirects the agent's next request, and returns its head. */
+    private static String redirect(String location) throws IOException {
+        Wire served = scene.accept(agent);
+        String head = served.head();
+        served.send("HTTP/1.1 302 Found|Location: " + location + "|Content-Length: 0||");
+        return head;
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
+import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.gateway.port.RemotePort;
@@ -60,9 +61,7 @@ final class PortRoutingIT {
         scene.connect(balanced(offer, 1)).request("GET /");
         scene.accept(busy).head();
         scene.expose(secondBob, offer.concurrency(16), HttpScene.url(free));
-        try (ServerSocket down = scene.server()) {
-            scene.expose(scene.secondBob(), offer, HttpScene.url(down));
-        }
+        scene.expose(scene.secondBob(), offer, HttpScene.url(scene.stoppedPort()));
         HttpListener listener = balanced(offer, 3);
 
         for (int i = 0; i < 12; i++) {
@@ -79,11 +78,11 @@ final class PortRoutingIT {
         ServiceHandle stopping = scene.expose(scene.bob, offer, HttpScene.url(busy));
         scene.connect(balanced(offer, 1)).request("GET /");
         scene.accept(busy).head();
-        ServerSocket down = scene.server();
+        int down = scene.stoppedPort();
         scene.expose(secondBob, offer, HttpScene.url(down));
-        down.close();
+
         scene.connect(balanced(offer, 2)).post("/", "waited");
-        HttpScene.await(() -> scene.log.stream().anyMatch(line -> line.contains(":" + down.getLocalPort() + ":")));
+        HttpScene.await(() -> scene.log.stream().anyMatch(line -> line.contains(":" + down + ":")));
 
         scene.expose(scene.secondBob(), offer, HttpScene.url(fresh));
         HttpScene.await(() -> HttpScene.offers(scene.alice, offer.name()) == 3);
@@ -106,6 +105,18 @@ final class PortRoutingIT {
         });
 
         assertThat(result).isEqualTo("taken");
+    }
+
+    @Test
+    void listenerWithoutANodeDoesNotBlameTheOtherEnd(@TempDir Path state) throws IOException {
+        scene.port("http/cut", HttpScene.url(scene.server()));
+        CallException failure = new CallException(CallException.NO_WORKER, "no worker was reached");
+        failure.initCause(new UnreachableException("no node"));
+
+        assertThat(RemotePort.find(scene.alice, "cut", List.of(), state, scene.log::add)
+                        .explain(failure))
+                .hasMessageContaining("reaches no node")
+                .hasMessageNotContaining("port expose");
     }
 
     @Test
