@@ -20,12 +20,19 @@ record FaultStage(Cluster cluster, List<FaultKind> kinds, List<String> obstacles
         }
         Cluster cluster;
         try {
-            cluster = scenario.aCluster().withNodes(nodes).with("--history-streams", "0").withPartitions().start();
+            cluster = scenario.aCluster()
+                    .withNodes(nodes)
+                    .with("--history-streams", "0")
+                    .withPartitions()
+                    .start();
         } catch (TestAbortedException e) {
             if (kinds.removeIf(FaultKind::isOfNetwork)) {
                 obstacles.add("no partitions, because " + e.getMessage());
             }
-            cluster = scenario.aCluster().withNodes(nodes).with("--history-streams", "0").start();
+            cluster = scenario.aCluster()
+                    .withNodes(nodes)
+                    .with("--history-streams", "0")
+                    .start();
         }
         return new FaultStage(cluster.awaitReady(), List.copyOf(kinds), List.copyOf(obstacles));
     }

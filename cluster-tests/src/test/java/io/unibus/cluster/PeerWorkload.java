@@ -1,9 +1,9 @@
 package io.unibus.cluster;
 
-import io.unibus.client.RawHistory;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
+import io.unibus.client.RawHistory;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import io.unibus.protocol.HistoryPolicy;
@@ -98,9 +98,16 @@ final class PeerWorkload implements AutoCloseable {
     }
 
     /** Creates rooms until one is shared, since a new cluster first learns that all its nodes can share. */
-private List<BusRoom> sharedRoomOfAll() { return Await.value("a shared history", LIMIT, () -> Optional.of(roomOfAll(SHARED)).filter(room -> RawHistory.isShared(clients.get(0).controlPlane(), room.get(0).id()))); }
+    private List<BusRoom> sharedRoomOfAll() {
+        return Await.value(
+                "a shared history",
+                LIMIT,
+                () -> Optional.of(roomOfAll(SHARED))
+                        .filter(room -> RawHistory.isShared(
+                                clients.get(0).controlPlane(), room.get(0).id())));
+    }
 
-/** Creates a room with all peers in it, and returns it as each of them has it. */
+    /** Creates a room with all peers in it, and returns it as each of them has it. */
     private List<BusRoom> roomOfAll(RoomPolicy policy) {
         BusRoom room = clients.get(0).createRoom(Optional.empty(), policy);
         clients.stream().skip(1).forEach(guest -> room.invite(guest.endpoint()));

@@ -1,6 +1,5 @@
 package io.unibus.node.history;
 
-import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.node.history.shared.SharedRoom;
 import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistorySubjects;
@@ -11,6 +10,7 @@ import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.store.snapshot.SnapshotHistory;
 import java.io.Reader;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package io.unibus.node.snapshot;
 
 import io.unibus.cli.program.FatalException;
-import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.node.file.FileExport;
 import io.unibus.node.file.FileScope;
 import io.unibus.node.history.HistoryExport;
@@ -9,6 +8,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.snapshot.FileSource;
 import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.store.snapshot.SnapshotSource;
 import java.nio.file.Path;
 import java.util.Map;

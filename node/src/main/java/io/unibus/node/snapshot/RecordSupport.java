@@ -1,14 +1,14 @@
 package io.unibus.node.snapshot;
 
-import java.util.Optional;
-import io.unibus.store.snapshot.SnapshotSource;
 import io.nats.client.Connection;
 import io.unibus.bootstrap.health.Heartbeat;
 import io.unibus.bootstrap.health.HeartbeatExchange;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.store.snapshot.SnapshotSource;
 import java.util.List;
+import java.util.Optional;
 
 /** Keeps commands from writing queues or files into a cluster whose nodes cannot read them. */
 public final class RecordSupport {
@@ -41,6 +41,10 @@ public final class RecordSupport {
         }
     }
 
-/** Returns a kind of room in a snapshot that not every release reads. */
-public static Optional<RecordKind> neededBy(SnapshotSource rooms) { return rooms.hasQueues() ? Optional.of(RecordKind.QUEUES) : Optional.of(RecordKind.SHARED_HISTORIES).filter(kind -> rooms.hasSharedHistories()); }
+    /** Returns a kind of room in a snapshot that not every release reads. */
+    public static Optional<RecordKind> neededBy(SnapshotSource rooms) {
+        return rooms.hasQueues()
+                ? Optional.of(RecordKind.QUEUES)
+                : Optional.of(RecordKind.SHARED_HISTORIES).filter(kind -> rooms.hasSharedHistories());
+    }
 }

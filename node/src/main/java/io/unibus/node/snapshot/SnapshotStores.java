@@ -2,7 +2,6 @@ package io.unibus.node.snapshot;
 
 import io.nats.client.Connection;
 import io.unibus.bootstrap.ClusterBuckets;
-import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.client.HostUser;

@@ -245,13 +245,14 @@ class RoomHistoryIT {
     @Test
     void theLargestMessagesPassAndPushTheOldestOut() throws Exception {
         Room room = room(alice, "team.a", OPEN);
-        try (BusClient client = BusClient.connect(node.bus(), alice)) { Subscription log = client.subscribe(BusSubjects.logged(room.roomId()));
+        try (BusClient client = BusClient.connect(node.bus(), alice)) {
+            Subscription log = client.subscribe(BusSubjects.logged(room.roomId()));
             assertThat(client.connection().getMaxPayload()).isEqualTo(1 << 20);
             for (int i = 0; i < 5; i++) {
                 client.connection().publish(BusSubjects.written(room.roomId()), new byte[1 << 20]);
                 assertThat(heard(log).getData()).hasSize(1 << 20);
             }
-            }
+        }
         assertThat(HistoryRequest.headers(node.http(), alice, path(room, "?after=5")))
                 .containsEntry("unibus-first-sequence", "3")
                 .containsEntry("unibus-last-sequence", "5");

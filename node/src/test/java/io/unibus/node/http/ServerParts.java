@@ -1,6 +1,5 @@
 package io.unibus.node.http;
 
-import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.embeddednats.DebugMode;
@@ -29,6 +28,7 @@ import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.health.StopCheck;
 import io.unibus.node.history.TestHistories;
+import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.auth.CallerAuthenticator;
 import io.unibus.node.http.bus.BusUpgrade;
@@ -136,7 +136,9 @@ public final class ServerParts {
                 FileCluster.STANDALONE,
                 bus::isMigrating,
                 clock);
-        SharedHistories shared = TestHistories.of(store).shared(); HistoryCensus census = new HistoryCensus(config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), clock);
+        SharedHistories shared = TestHistories.of(store).shared();
+        HistoryCensus census =
+                new HistoryCensus(config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
         this.metrics =
                 new HttpMetrics(info, bus, Optional.empty(), denials, readiness, census, store, Optional.empty());

@@ -1,6 +1,7 @@
 package io.unibus.store.snapshot;
 
 import java.util.function.Predicate;
+
 /**
  * A consistent snapshot of a control plane. Repeated reads return the same records, even if the store changes
  * meanwhile. Not thread-safe. Close it after its cursors.
@@ -20,11 +21,16 @@ public interface SnapshotSource extends AutoCloseable {
     }
 
     /** Returns whether any room is a queue. */
-default boolean hasQueues() { return hasRoom(record -> record.room().policy().isQueue()); }
+    default boolean hasQueues() {
+        return hasRoom(record -> record.room().policy().isQueue());
+    }
 
-default boolean hasSharedHistories() { return hasRoom(record -> record.shard().isPresent()); }
+    default boolean hasSharedHistories() {
+        return hasRoom(record -> record.shard().isPresent());
+    }
 
-private boolean hasRoom(Predicate<SnapshotRecord.OfRoom> test) {try (SnapshotCursor records = from(SnapshotSection.ROOMS)) {
+    private boolean hasRoom(Predicate<SnapshotRecord.OfRoom> test) {
+        try (SnapshotCursor records = from(SnapshotSection.ROOMS)) {
             while (records.next().orElse(null) instanceof SnapshotRecord.OfRoom record) {
                 if (test.test(record)) {
                     return true;

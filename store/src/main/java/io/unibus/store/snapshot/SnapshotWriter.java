@@ -52,7 +52,9 @@ final class SnapshotWriter {
     }
 
     private static int earliestVersionFor(SnapshotSource source, HistorySource histories) {
-        if (source.hasQueues()|| source.hasSharedHistories() || histories.files().count() > 0) {
+        if (source.hasQueues()
+                || source.hasSharedHistories()
+                || histories.files().count() > 0) {
             return VERSION;
         }
         try (SnapshotCursor invitations = source.from(SnapshotSection.INVITATIONS)) {

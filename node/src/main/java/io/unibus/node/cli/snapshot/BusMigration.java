@@ -3,7 +3,6 @@ package io.unibus.node.cli.snapshot;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
-import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.bus.PeerPause;
 import io.unibus.node.file.FileExport;
@@ -19,6 +18,7 @@ import io.unibus.node.snapshot.SnapshotStores;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.snapshot.FileSource;
 import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotSource;
@@ -108,7 +108,8 @@ final class BusMigration implements MessageMigration, AutoCloseable {
                         .filter(HistoryAccount::hasFiles)
                         .isPresent();
         if (!isSupported && (copiesFiles || RecordSupport.neededBy(rooms).isPresent())) {
-            RecordSupport.require(cluster.connection(), RecordSupport.neededBy(rooms).orElse(RecordKind.FILES));
+            RecordSupport.require(
+                    cluster.connection(), RecordSupport.neededBy(rooms).orElse(RecordKind.FILES));
             isSupported = true;
         }
     }

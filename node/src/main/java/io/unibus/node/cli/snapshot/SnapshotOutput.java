@@ -1,11 +1,11 @@
 package io.unibus.node.cli.snapshot;
 
-import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.node.history.HistoryImport;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.snapshot.HistoriesAndFiles;
 import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotException;
 import io.unibus.store.snapshot.SnapshotFile;

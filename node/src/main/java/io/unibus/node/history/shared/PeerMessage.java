@@ -1,8 +1,8 @@
 package io.unibus.node.history.shared;
 
+import io.nats.client.impl.Headers;
 import io.nats.client.support.IncomingHeadersProcessor;
 import io.unibus.protocol.BusSubjects;
-import io.nats.client.impl.Headers;
 import io.unibus.protocol.RoomId;
 import java.util.Locale;
 

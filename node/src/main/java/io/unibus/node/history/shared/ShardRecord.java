@@ -1,10 +1,10 @@
 package io.unibus.node.history.shared;
 
 import io.nats.client.Message;
+import io.nats.client.impl.Headers;
 import io.unibus.node.history.stream.HistoryRecord;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.protocol.BusSubjects;
-import io.nats.client.impl.Headers;
 import io.unibus.protocol.RoomId;
 import java.nio.ByteBuffer;
 import java.time.Instant;

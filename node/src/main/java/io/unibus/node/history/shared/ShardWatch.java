@@ -70,7 +70,8 @@ final class ShardWatch {
             seen = reported == 0 ? Math.max(seen, state.lastSequence()) : seen;
             reported = state.lastSequence();
             leaderMillis = state.time().toEpochMilli();
-            polledAtNanos = nanoTime.getAsLong(); // The answer may lack the records that have arrived since the question.
+            polledAtNanos =
+                    nanoTime.getAsLong(); // The answer may lack the records that have arrived since the question.
             resize(Math.max(state.bytes(), Math.min(size, state.bytes() + added - addedBefore)));
         }
 

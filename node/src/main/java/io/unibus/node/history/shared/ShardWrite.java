@@ -1,10 +1,10 @@
 package io.unibus.node.history.shared;
 
 import io.nats.client.Message;
+import io.nats.client.impl.Headers;
 import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
-import io.nats.client.impl.Headers;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

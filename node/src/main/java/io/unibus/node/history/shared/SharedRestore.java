@@ -1,7 +1,7 @@
 package io.unibus.node.history.shared;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.nats.client.impl.Headers;
+import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotMessage;

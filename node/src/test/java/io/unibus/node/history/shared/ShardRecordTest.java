@@ -3,8 +3,8 @@ package io.unibus.node.history.shared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.nats.client.impl.Headers;
+import io.unibus.node.history.stream.HistoryUnavailableException;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
