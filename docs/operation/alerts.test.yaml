@@ -78,3 +78,18 @@ tests:
             exp_annotations:
               summary: "Stored files take 95% of their limit"
               description: "At the limit, new files and large jobs are refused. Delete files, or raise `--file-max-bytes`."
+  - name: shared histories are told before rooms are refused, and not before the first exists
+    interval: 1m
+    input_series:
+      - { series: 'unibus_shared_history_bytes{job="unibus", instance="a"}', values: "0 70 85" }
+      - { series: 'unibus_shared_history_limit_bytes{job="unibus", instance="a"}', values: "0 100 100" }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: UnibusSharedHistoriesNearlyFull, exp_alerts: [] }
+      - { eval_time: 1m, alertname: UnibusSharedHistoriesNearlyFull, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: UnibusSharedHistoriesNearlyFull
+        exp_alerts:
+          - exp_labels: { severity: warning, job: unibus }
+            exp_annotations:
+              summary: "The shared histories take 85% of their budget"
+              description: "At 90 %, new rooms with history are refused. Delete rooms, or raise `--shared-history-max-bytes`."

@@ -14,6 +14,7 @@ import io.nats.client.support.JsonValueUtils;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
+import io.unibus.client.RawHistory;
 import io.unibus.client.Rooms;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
@@ -31,8 +32,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that histories of rooms get more replicas when the buckets do, and can be read and written when a node is lost.
@@ -42,6 +44,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class HistoryGrowthIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MESSAGES = 200;
+    private static final int SHARDS = 16;
     private static final RoomPolicy KEPT =
             new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 8L << 20));
 
@@ -53,17 +56,23 @@ final class HistoryGrowthIT {
     @SuppressWarnings("NullAway.Init") // begun by the test
     private Cluster cluster;
 
-    @Test
-    void streamGrowsWithTheBucketsAndLosesNothingWithANode() throws Exception {
+    private boolean isShared;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"64", "0"})
+    void streamGrowsWithTheBucketsAndLosesNothingWithANode(String ownStreams) throws Exception {
+        isShared = ownStreams.equals("0");
         cluster = scenario.aCluster()
                 .withNodes(3)
                 .with("--bus-auth", "enforce")
                 .with("--replicas", "1")
+                .with("--history-streams", ownStreams)
                 .start()
                 .awaitReady();
         cluster.addAdmin(admin.endpoint());
         Room room = create("team.a");
         Room other = create("team.b");
+        assertThat(RawHistory.isShared(api(1), room.roomId())).isEqualTo(isShared);
         assertThat(replicas(room)).isEqualTo(1);
         publish(2, room, other, 0, MESSAGES);
         assertThat(read(3, room)).isEqualTo(texts(0, MESSAGES));
@@ -102,6 +111,12 @@ final class HistoryGrowthIT {
 
     private Room create(String subject) {
         return new Rooms(api(1), admin).create(Optional.of(new Subject(subject)), KEPT);
+    }
+
+    private String streamOf(Room room) {
+        return isShared
+                ? "SHARED_" + Math.floorMod(room.roomId().value().hashCode(), SHARDS)
+                : BusSubjects.historyStream(room.roomId());
     }
 
     private ControlPlaneClient api(int node) {
@@ -178,7 +193,13 @@ final class HistoryGrowthIT {
         return followers.size() == 2
                 && followers.stream().allMatch(Replica::isCurrent)
                 && cluster.nodes().stream()
-                        .allMatch(node -> messagesOn(node, room).equals(Optional.of((long) messages)));
+                        .allMatch(node -> messagesOn(node, room)
+                                        .equals(info(room)
+                                                .map(info ->
+                                                        info.getStreamState().getMsgCount()))
+                                && messagesOn(node, room)
+                                        .filter(count -> isShared ? count > messages : count == messages)
+                                        .isPresent());
     }
 
     /** Returns the number of messages in the replica of a node, as its own server reports it. */
@@ -193,8 +214,7 @@ final class HistoryGrowthIT {
                     .map(report -> JsonValueUtils.readObject(JsonParser.parseUnchecked(report.getData()), "data"))
                     .flatMap(data -> JsonValueUtils.readArray(data, "account_details").stream())
                     .flatMap(account -> JsonValueUtils.readArray(account, "stream_detail").stream())
-                    .filter(stream ->
-                            BusSubjects.historyStream(room.roomId()).equals(JsonValueUtils.readString(stream, "name")))
+                    .filter(stream -> streamOf(room).equals(JsonValueUtils.readString(stream, "name")))
                     .map(stream -> JsonValueUtils.readLong(JsonValueUtils.readObject(stream, "state"), "messages", 0))
                     .findFirst();
         } catch (InterruptedException e) {
@@ -209,7 +229,7 @@ final class HistoryGrowthIT {
         Connection history = ControlLogin.toHistory(cluster.node(2).nats(), cluster.key());
         try {
             JetStreamManagement management = history.jetStreamManagement();
-            return Optional.of(management.getStreamInfo(BusSubjects.historyStream(room.roomId())));
+            return Optional.of(management.getStreamInfo(streamOf(room)));
         } catch (IOException | JetStreamApiException e) {
             return Optional.empty();
         } finally {

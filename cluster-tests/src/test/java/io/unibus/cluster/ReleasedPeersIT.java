@@ -55,7 +55,11 @@ final class ReleasedPeersIT {
         Member caller = new Member("caller", isWorkerReleased ? Unibus.root() : release);
         assertThat((isWorkerReleased ? worker : caller).run("version", "")).contains(ReleasedTree.VERSION);
         Path data = scenario.directory("data");
-        scenario.aNode().in(data).with("--bus-auth", "enforce").start().awaitReady();
+        scenario.aNode()
+                .in(data)
+                .with("--bus-auth", "enforce", "--history-streams", isWorkerReleased ? "0" : "64")
+                .start()
+                .awaitReady();
         worker.run(
                 "join",
                 scenario.unibus()

@@ -120,11 +120,14 @@ final class SharedCopies implements HistoryCopies {
         }
     }
 
+    /** {@inheritDoc} The part that an interrupted import has left counts as never written. */
     @Override
     public Optional<TransferStreams.State> state(RoomId room) {
         return TransferStreams.copying(room, () -> extent(room))
-                .map(extent ->
-                        new TransferStreams.State(extent.range(), extent.head().start(), List.of()));
+                .map(extent -> new TransferStreams.State(
+                        extent.head().isUnfinished() ? HistoryRange.EMPTY : extent.range(),
+                        extent.head().start(),
+                        List.of()));
     }
 
     @Override

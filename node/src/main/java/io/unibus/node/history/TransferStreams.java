@@ -17,6 +17,7 @@ import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.JetStreamHistory;
+import io.unibus.node.history.stream.OwnMessages;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueStream;
 import io.unibus.node.history.stream.RecordVisibility;
@@ -197,7 +198,10 @@ final class TransferStreams implements HistoryCopies {
     @Override
     public HistorySource.Messages messages(RoomId room, long last) {
         return messages(
-                room, streams.messages(room), () -> stateOfListed(room, true).isEmpty(), last);
+                room,
+                new OwnMessages(streams, room),
+                () -> stateOfListed(room, true).isEmpty(),
+                last);
     }
 
     /** Returns the messages of a history of either kind up to a position. */

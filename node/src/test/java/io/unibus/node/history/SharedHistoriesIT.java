@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests what only shared histories have: their placement, purges, budget and copies. {@code SharedRoomHistoryIT} has the contract. */
 @Timeout(180)
 @Tag("long")
+@SuppressWarnings("NullAway.Init") // each test starts its own node
 final class SharedHistoriesIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final HistoryPolicy LARGE = new HistoryPolicy(Duration.ofHours(1), 64L << 20);

@@ -1,7 +1,9 @@
 package io.unibus.node.history.shared;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.nats.client.impl.Headers;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.kv.Deadline;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -43,6 +45,11 @@ final class HistorySequencer {
     /** The time in which the messages that have waited during a long pause of this process are read and dropped. */
     private static final long DRAIN_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /** The number of lost races after which a node asks the others to wait. The one next to the leader would always win. */
+    private static final int MOST_LOSSES = 3;
+
+    private static final Duration YIELD = Duration.ofMillis(500);
+
     private final SharedIndex index;
     private final Predicate<RoomId> isRefused;
     private final HeadLoader heads;
@@ -64,6 +71,10 @@ final class HistorySequencer {
     /** The lanes that go on at the next tick, or at their room's next record. */
     @GuardedBy("this")
     private final Map<RoomId, Lane> resting = new LinkedHashMap<>();
+
+    /** The rooms in which another node has asked for its turn. */
+    @GuardedBy("this")
+    private final Map<RoomId, Deadline> yielded = new HashMap<>();
 
     @GuardedBy("this")
     private long waitingBytes;
@@ -94,6 +105,9 @@ final class HistorySequencer {
         final RoomId room;
         final RoomBacklog backlog = new RoomBacklog();
         long countedBytes;
+
+        /** The number of writes in a row that have lost to those of other nodes. */
+        int losses;
 
         /** The head that the shard has refused. */
         @Nullable
@@ -167,6 +181,24 @@ final class HistorySequencer {
         }
     }
 
+    /** Handles that a node asks for its turn in a room, or has had it. */
+    synchronized void turnChanged(RoomId room, boolean isWanted) {
+        if (isWanted) {
+            yielded.put(room, Deadline.in(YIELD, nanoTime));
+        } else {
+            yielded.remove(room);
+            stored(room);
+        }
+    }
+
+    private void countRace(Lane lane, boolean isLost) {
+        lane.losses += isLost ? 1 : 0;
+        if (lane.losses >= MOST_LOSSES) {
+            publisher.publish(SharedSubjects.TURN + lane.room, null, new Headers(), new byte[isLost ? 1 : 0]);
+        }
+        lane.losses = isLost ? lane.losses : 0;
+    }
+
     synchronized void answered(String subject, ShardWrite.Answer answer) {
         Flight flight = flights.remove(subject);
         if (flight == null) {
@@ -175,6 +207,7 @@ final class HistorySequencer {
         Lane lane = flight.lane();
         ShardWrite write = flight.write();
         flight.window().bytes -= flight.weight();
+        countRace(lane, answer.verdict() == ShardWrite.Verdict.OUTDATED || answer.verdict() == ShardWrite.Verdict.BUSY);
         switch (answer.verdict()) {
             case STORED -> {
                 index.stored(write.room(), write.last().at(answer.sequence()));
@@ -182,7 +215,7 @@ final class HistorySequencer {
             }
             case DUPLICATE -> lane.backlog.dropDuplicate(write);
             case OUTDATED, UNHEARD -> lane.doubted = write.expected();
-            case REFUSED -> {}
+            case BUSY, REFUSED -> {}
         }
         if (answer.verdict() != ShardWrite.Verdict.DUPLICATE
                 && index.find(lane.room)
@@ -200,6 +233,7 @@ final class HistorySequencer {
         long now = nanoTime.getAsLong();
         drainedAt = now - lastTick > MOST_AGE_NANOS ? now + DRAIN_NANOS : drainedAt;
         lastTick = now;
+        yielded.values().removeIf(Deadline::hasPassed);
         Map.copyOf(flights).forEach((subject, flight) -> {
             if (now - flight.sinceNanos() > ANSWER_NANOS) {
                 answered(subject, new ShardWrite.Answer(ShardWrite.Verdict.REFUSED, 0, "no answer"));
@@ -229,7 +263,9 @@ final class HistorySequencer {
             lanes.remove(lane.room);
         } else if (known.isEmpty() || clock.apply(known.get().room().shard()).isEmpty()) {
             heads.load(lane.room, outcome -> loaded(lane, outcome));
-        } else if (known.get().isFlooding()) {
+        } else if (known.get().isFlooding()
+                || known.get().head().isUnfinished()
+                || (yielded.containsKey(lane.room) && lane.losses < MOST_LOSSES)) {
             resting.put(lane.room, lane);
         } else {
             return known;

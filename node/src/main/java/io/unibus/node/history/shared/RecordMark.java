@@ -12,19 +12,25 @@ import java.util.UUID;
  * @param time the milliseconds since 1970
  * @param total the sum of the sizes of all messages up to here
  * @param size the bytes that the message counts as; 0 for a marker
+ * @param isUnfinished whether an import has further records to write, before which nobody else may append
  */
-public record RecordMark(long sequence, long origin, long start, long position, long time, long total, int size) {
+public record RecordMark(
+        long sequence, long origin, long start, long position, long time, long total, int size, boolean isUnfinished) {
     /** Returns the marker that precedes a history. */
     public static RecordMark before(long start) {
-        return new RecordMark(0, UUID.randomUUID().getLeastSignificantBits(), start, start - 1, 0, 0, 0);
+        return new RecordMark(0, UUID.randomUUID().getLeastSignificantBits(), start, start - 1, 0, 0, 0, false);
     }
 
     RecordMark next(long nextPosition, long now, int nextSize) {
-        return new RecordMark(0, origin, start, nextPosition, Math.max(time, now), total + nextSize, nextSize);
+        return new RecordMark(0, origin, start, nextPosition, Math.max(time, now), total + nextSize, nextSize, false);
     }
 
     RecordMark at(long storedSequence) {
-        return new RecordMark(storedSequence, origin, start, position, time, total, size);
+        return new RecordMark(storedSequence, origin, start, position, time, total, size, isUnfinished);
+    }
+
+    RecordMark unfinished() {
+        return new RecordMark(sequence, origin, start, position, time, total, size, true);
     }
 
     boolean isMessage() {

@@ -12,13 +12,15 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * A record in a shard. It is stored as the version (1 byte), whether it gets a receipt (1), origin, start, position, time and total
+ * A record in a shard. It is stored as the version (1 byte), the flags (1), origin, start, position, time and total
  * (8 each), the size (4), the length of the header block (4), that block and the data. Numbers are big endian.
  *
  * @param hasReceipt false for a marker, and for a message that an import has written
  */
 record ShardRecord(RecordMark mark, boolean hasReceipt, PeerMessage message) {
     private static final byte VERSION = 1;
+    private static final int HAS_RECEIPT = 1;
+    private static final int IS_UNFINISHED = 2;
     private static final int FIXED_BYTES = 2 + 5 * Long.BYTES + 2 * Integer.BYTES;
 
     static ShardRecord marker(RecordMark mark) {
@@ -33,11 +35,18 @@ record ShardRecord(RecordMark mark, boolean hasReceipt, PeerMessage message) {
             throw new HistoryUnavailableException(
                     "record " + sequence + " of a shared stream is damaged, or of a newer release");
         }
-        boolean hasReceipt = in.get() != 0;
+        byte flags = in.get();
         return new ShardRecord(
                 new RecordMark(
-                        sequence, in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getInt()),
-                hasReceipt,
+                        sequence,
+                        in.getLong(),
+                        in.getLong(),
+                        in.getLong(),
+                        in.getLong(),
+                        in.getLong(),
+                        in.getInt(),
+                        (flags & IS_UNFINISHED) != 0),
+                (flags & HAS_RECEIPT) != 0,
                 new PeerMessage(
                         Arrays.copyOfRange(bytes, FIXED_BYTES, FIXED_BYTES + headers),
                         Arrays.copyOfRange(bytes, FIXED_BYTES + headers, bytes.length)));
@@ -52,7 +61,7 @@ record ShardRecord(RecordMark mark, boolean hasReceipt, PeerMessage message) {
     byte[] toBytes() {
         return ByteBuffer.allocate(FIXED_BYTES + message.headerBlock().length + message.data().length)
                 .put(VERSION)
-                .put((byte) (hasReceipt ? 1 : 0))
+                .put((byte) ((hasReceipt ? HAS_RECEIPT : 0) | (mark.isUnfinished() ? IS_UNFINISHED : 0)))
                 .putLong(mark.origin())
                 .putLong(mark.start())
                 .putLong(mark.position())

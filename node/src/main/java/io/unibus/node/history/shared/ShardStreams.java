@@ -194,7 +194,9 @@ public final class ShardStreams {
             try (StreamReplies replies = new StreamReplies(connection, attempt)) {
                 write.send(connection::publish, replies.subjectOf(0));
                 ShardWrite.Answer given = ShardWrite.Answer.of(replies.next());
-                if (given.verdict() == ShardWrite.Verdict.UNHEARD || given.verdict() == ShardWrite.Verdict.REFUSED) {
+                if (given.verdict() == ShardWrite.Verdict.UNHEARD
+                        || given.verdict() == ShardWrite.Verdict.BUSY
+                        || given.verdict() == ShardWrite.Verdict.REFUSED) {
                     throw new IOException(given.reason());
                 }
                 return given;

@@ -33,13 +33,16 @@ final class ShardWrite {
         OUTDATED,
         /** The shard is missing, or has no leader. */
         UNHEARD,
-        /** Another write of the room is under way, or the shard cannot store anything now. */
+        /** Another write of the room is under way. */
+        BUSY,
+        /** The shard cannot store anything now. */
         REFUSED
     }
 
     /** @param sequence that of the last record, if they were stored */
     record Answer(Verdict verdict, long sequence, String reason) {
         private static final int WRONG_LAST_SEQUENCE = 10071;
+        private static final int SUBJECT_IN_FLIGHT = 10164;
         private static final int DUPLICATE_IN_BATCH = 10201;
 
         static Answer of(Message reply) {
@@ -55,6 +58,8 @@ final class ShardWrite {
                 verdict = Verdict.DUPLICATE;
             } else if (code == 0 && sequence > 0) {
                 verdict = Verdict.STORED;
+            } else if (code == SUBJECT_IN_FLIGHT) {
+                verdict = Verdict.BUSY;
             } else {
                 verdict = code == WRONG_LAST_SEQUENCE ? Verdict.OUTDATED : Verdict.REFUSED;
             }
@@ -87,6 +92,12 @@ final class ShardWrite {
     void addMarker(long position) {
         records.add(ShardRecord.marker(last().next(position, 0, 0)));
         keys.add(UUID.randomUUID());
+    }
+
+    /** Marks the records as a part of an import that goes on. */
+    void leaveUnfinished() {
+        records.replaceAll(
+                record -> new ShardRecord(record.mark().unfinished(), record.hasReceipt(), record.message()));
     }
 
     SharedRoom room() {

@@ -10,9 +10,11 @@ import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.Deadline;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -34,6 +36,12 @@ final class SharedHeads implements AutoCloseable {
     private final IntSupplier replicas;
     private final LongSupplier nanoTime;
     private final DaemonWorker workers = new DaemonWorker("shared-heads");
+
+    /** The shards that have not answered. Their rooms fail at once for a moment, and leave the threads to others. */
+    private final Map<Integer, Deadline> resting = new ConcurrentHashMap<>();
+
+    /** Limits the threads that messages to unknown rooms can occupy. */
+    private final Semaphore confirmations = new Semaphore(2);
 
     /** The rooms that are known to have no shared history, which never changes. */
     private final Set<RoomId> others = ConcurrentHashMap.newKeySet();
@@ -75,11 +83,11 @@ final class SharedHeads implements AutoCloseable {
         RecordMark start = RecordMark.before(fresh.contains(room.id()) ? 1 : HistoryRange.firstAfterLoss());
         ShardWrite write = new ShardWrite(room, start);
         write.addMarker(start.position());
-        index.stored(
-                room,
-                streams.append(write, deadline)
-                        .or(() -> streams.head(room, deadline))
-                        .orElseThrow(() -> new HistoryMissingException(room.id())));
+        Optional<RecordMark> before = index.head(room.id());
+        RecordMark head = streams.append(write, deadline)
+                .or(() -> streams.head(room, deadline))
+                .orElseThrow(() -> new HistoryMissingException(room.id()));
+        index.reported(room, before, Optional.of(head));
         fresh.remove(room.id());
     }
 
@@ -98,8 +106,12 @@ final class SharedHeads implements AutoCloseable {
 
     private HistorySequencer.Loading load(RoomId id) {
         Optional<RoomState> state = store.findRoom(id);
-        if (state.isEmpty() && !store.isDeleted(id)) {
-            store.confirmWritable(); // another node may just have created it
+        if (state.isEmpty() && !store.isDeleted(id) && confirmations.tryAcquire()) {
+            try {
+                store.confirmWritable(); // another node may just have created it
+            } finally {
+                confirmations.release();
+            }
             state = store.findRoom(id);
         }
         Optional<SharedRoom> room = state.flatMap(SharedRoom::of);
@@ -107,14 +119,31 @@ final class SharedHeads implements AutoCloseable {
             state.ifPresent(other -> remember(others, id));
             return HistorySequencer.Loading.NOT_SHARED;
         }
+        return load(room.get());
+    }
+
+    private HistorySequencer.Loading load(SharedRoom room) {
+        Deadline rest = resting.get(room.shard());
+        if (rest != null && !rest.hasPassed()) {
+            return HistorySequencer.Loading.FAILED;
+        }
         Deadline deadline = Deadline.in(LIMIT, nanoTime);
-        Optional<RecordMark> expected = index.find(id).map(SharedIndex.Known::head);
-        streams.head(room.get(), deadline)
-                .ifPresentOrElse(
-                        head -> index.corrected(room.get(), expected, head), () -> begin(room.get(), deadline));
-        fresh.remove(id);
-        long unused = watch.awaitMillis(room.get().shard());
-        return HistorySequencer.Loading.LOADED;
+        try {
+            Optional<RecordMark> before = index.head(room.id());
+            Optional<RecordMark> head = streams.head(room, deadline);
+            if (head.isEmpty()) {
+                begin(room, deadline);
+            } else {
+                index.reported(room, before, head);
+                fresh.remove(room.id());
+            }
+            long unused = watch.awaitMillis(room.shard());
+            return HistorySequencer.Loading.LOADED;
+        } finally {
+            if (deadline.hasPassed()) {
+                resting.put(room.shard(), Deadline.in(LIMIT, nanoTime));
+            }
+        }
     }
 
     private static void remember(Set<RoomId> rooms, RoomId room) {

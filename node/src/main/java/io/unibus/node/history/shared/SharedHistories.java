@@ -84,8 +84,9 @@ public final class SharedHistories implements AutoCloseable {
             return;
         }
         space.refresh();
-        traffic.open();
+
         store.addChangeListener(new RoomChanges(), ChangePosition.NONE);
+        traffic.open(); // the last step that can fail, since a second subscription would store messages twice
         keeper.start();
         isActive = true;
     }

@@ -96,7 +96,7 @@ final class SharedIndex {
             if (owner != null && excess() > 0) {
                 return 0;
             }
-            if (owner == null || !isExact) {
+            if (owner == null || !isExact || head.isUnfinished()) {
                 return 1;
             }
             return oldest == null
@@ -114,6 +114,9 @@ final class SharedIndex {
     /** Notes a stored record, unless a later one is known. */
     synchronized void stored(SharedRoom room, RecordMark mark) {
         Entry known = entries.get(room.id());
+        if (known != null && mark.sequence() <= known.head.sequence()) {
+            return;
+        }
         if (known == null || known.head.origin() != mark.origin()) {
             remove(room.id());
             Entry entry = new Entry(room, mark);
@@ -121,7 +124,7 @@ final class SharedIndex {
             entry.oldest = mark.isMessage() ? mark : null;
             entries.put(room.id(), entry);
             enter(entry);
-        } else if (mark.sequence() > known.head.sequence()) {
+        } else {
             change(room.id(), entry -> {
                 if (entry.oldest == null) {
                     entry.isExact &= mark.totalBefore() == entry.head.total();
@@ -132,13 +135,22 @@ final class SharedIndex {
         }
     }
 
-    /** Notes the head that the leader reports after it has refused the expected one. After damage to a disk it can be an earlier one. */
-    synchronized void corrected(SharedRoom room, Optional<RecordMark> expected, RecordMark head) {
-        if (find(room.id()).map(Known::head).equals(expected)
-                && expected.filter(mark -> mark.sequence() > head.sequence()).isPresent()) {
+    synchronized Optional<RecordMark> head(RoomId room) {
+        return find(room).map(Known::head);
+    }
+
+    /**
+     * Notes the head that the leader reports. After the loss of a shard it can be an earlier one.
+     *
+     * @param before the head that was known when the leader was asked; one that has arrived since stays
+     */
+    synchronized void reported(SharedRoom room, Optional<RecordMark> before, Optional<RecordMark> head) {
+        boolean isLater = head.map(RecordMark::sequence).orElse(0L)
+                > before.map(RecordMark::sequence).orElse(0L);
+        if (head(room.id()).equals(before) && !head.equals(before) && !isLater) {
             remove(room.id());
         }
-        stored(room, head);
+        head.ifPresent(mark -> stored(room, mark));
     }
 
     /** Notes the owner and the limits of a room. Returns whether it needs a purge or a reading now. */
@@ -159,8 +171,10 @@ final class SharedIndex {
     synchronized void purged(SharedRoom room, Optional<RecordMark> oldest, RecordMark head) {
         stored(room, head);
         change(room.id(), entry -> {
-            entry.oldest = oldest.orElse(null);
-            entry.isExact = oldest.isPresent() || entry.head.total() == head.total();
+            if (entry.head.origin() == head.origin()) {
+                entry.oldest = oldest.orElse(null);
+                entry.isExact = oldest.isPresent() || entry.head.total() == head.total();
+            }
         });
     }
 

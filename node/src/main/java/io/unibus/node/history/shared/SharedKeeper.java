@@ -2,7 +2,9 @@ package io.unibus.node.history.shared;
 
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -41,6 +44,14 @@ final class SharedKeeper implements AutoCloseable {
 
     private static final Duration LIMIT = Duration.ofSeconds(3);
 
+    /** The time between two purges of a room, in which others get their turn. */
+    private static final long REST_MILLIS = 250;
+
+    private static final Duration IMPORT_PATIENCE = Duration.ofMinutes(1);
+
+    private record ImportProgress(RecordMark head, Deadline patience) {}
+
+    private final Map<RoomId, ImportProgress> imports = new ConcurrentHashMap<>();
     private final Store store;
     private final ShardStreams streams;
     private final SharedReader reader;
@@ -120,13 +131,20 @@ final class SharedKeeper implements AutoCloseable {
                             .map(state -> state.room().createdAt())
                             .orElse(Instant.MAX)));
             rooms.sort(Comparator.comparing(room -> Objects.requireNonNull(created.get(room))));
+            boolean isIncomplete = false;
             for (SharedRoom room : rooms) {
                 long begin = nanoTime.getAsLong();
                 if (!visit(room, /* mustRead= */ true)) {
-                    watch.missed(shard);
-                    return;
+                    // Both throw unless the fault is this room's alone.
+                    store.confirmWritable();
+                    long unused = streams.lastSequence(shard, Deadline.in(LIMIT, nanoTime));
+                    log.warn("the history of room {} cannot be read, trying again in a minute", room.id());
+                    isIncomplete = true;
                 }
                 LockSupport.parkNanos(SURVEY_REST * (nanoTime.getAsLong() - begin));
+            }
+            if (isIncomplete) {
+                workers.after(ORPHAN_MILLIS, () -> watch.missed(shard));
             }
         } catch (HistoryUnavailableException | StoreException e) {
             log.debug("the rooms of shared stream {} cannot be listed now: {}", shard, e.getMessage());
@@ -143,12 +161,7 @@ final class SharedKeeper implements AutoCloseable {
                     .filter(state -> state.shard().isPresent())
                     .map(RoomState::room);
             if (found.isPresent() && (index.describe(found.get(), now) || mustRead)) {
-                reader.extent(
-                                room,
-                                found.get().policy().history().orElseThrow(),
-                                () -> Math.min(now, watch.awaitMillis(room.shard())),
-                                deadline)
-                        .ifPresentOrElse(extent -> purge(room, extent, deadline), () -> index.remove(room.id()));
+                trim(room, found.get().policy().history().orElseThrow(), deadline);
             } else if (found.isEmpty()) {
                 streams.head(room, deadline).ifPresent(head -> index.stored(room, head));
                 index.postpone(room.id(), now + ORPHAN_MILLIS);
@@ -164,6 +177,34 @@ final class SharedKeeper implements AutoCloseable {
             log.debug("the history of room {} cannot be purged now: {}", room.id(), e.getMessage());
             index.changedInStore(room.id());
             return false;
+        }
+    }
+
+    private void trim(SharedRoom room, HistoryPolicy policy, Deadline deadline) {
+        Optional<RecordMark> before = index.head(room.id());
+        Optional<HistoryExtent> extent = reader.extent(
+                room, policy, () -> Math.min(watch.cautiousMillis(), watch.awaitMillis(room.shard())), deadline);
+        index.reported(room, before, extent.map(HistoryExtent::head));
+        if (extent.filter(found -> found.head().isUnfinished()).isPresent()) {
+            deleteIfAbandoned(room, extent.get().head(), deadline);
+        } else {
+            imports.remove(room.id());
+            extent.ifPresent(found -> purge(room, found, deadline));
+        }
+        index.postpone(room.id(), watch.cautiousMillis() + REST_MILLIS);
+    }
+
+    /** Deletes what an interrupted import has left, so that the room can begin anew above all its positions. */
+    private void deleteIfAbandoned(SharedRoom room, RecordMark head, Deadline deadline) {
+        ImportProgress seen = imports.merge(
+                room.id(),
+                new ImportProgress(head, Deadline.in(IMPORT_PATIENCE, nanoTime)),
+                (earlier, now) -> earlier.head().equals(head) ? earlier : now);
+        if (seen.patience().hasPassed()) {
+            streams.purge(room, head.sequence() + 1, deadline);
+            log.warn(
+                    "deleted the part of room {}'s history that an interrupted import had written: import it again",
+                    room.id());
         }
     }
 

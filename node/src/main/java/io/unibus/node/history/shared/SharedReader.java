@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -35,7 +36,7 @@ public final class SharedReader {
     private final RecordSearch search;
     private final LongSupplier nanoTime;
     private final IntToLongFunction clock;
-    private final Semaphore coldReads = new Semaphore(MOST_COLD_READS);
+    private final Semaphore coldReads = new Semaphore(MOST_COLD_READS, /* fair= */ true);
 
     /** @param clock returns the time of a shard, in milliseconds since 1970 */
     public SharedReader(ShardStreams streams, LongSupplier nanoTime, IntToLongFunction clock) {
@@ -76,11 +77,21 @@ public final class SharedReader {
         return new SharedMessages(room, policy);
     }
 
+    private boolean awaitPermit() {
+        try {
+            return coldReads.tryAcquire(SLOW_NANOS, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
     private final class SharedMessages implements HistoryMessages {
         private final SharedRoom room;
         private final HistoryPolicy policy;
         private @Nullable HistoryExtent extent;
         private int countAtOnce = FIRST_COUNT;
+        private boolean wasTurnedAway;
 
         SharedMessages(SharedRoom room, HistoryPolicy policy) {
             this.room = room;
@@ -91,6 +102,9 @@ public final class SharedReader {
         public HistoryRange range(Duration limit) {
             extent = extent(room, policy, Deadline.in(limit, nanoTime))
                     .orElseThrow(() -> new HistoryMissingException(room.id()));
+            if (extent.head().isUnfinished()) {
+                throw new HistoryUnavailableException("the history of room " + room.id() + " is being imported");
+            }
             return extent.range();
         }
 
@@ -110,6 +124,9 @@ public final class SharedReader {
 
         @Override
         public List<HistoryRecord> batch(long from, int count, long bytes, Duration limit) {
+            if (wasTurnedAway) {
+                throw new HistoryUnavailableException("other thinly spread histories are being read"); // ends the page
+            }
             Deadline deadline = Deadline.in(limit, nanoTime);
             List<HistoryRecord> records = new ArrayList<>();
             try {
@@ -126,16 +143,11 @@ public final class SharedReader {
             RecordMark head = Objects.requireNonNull(extent).head();
             long left = Math.max(1, head.position() - first.position() + 1);
             long mostAtOnce = Math.max(1, MOST_SPANNED / Math.max(1, (head.sequence() - first.sequence()) / left));
-            boolean isCold = mostAtOnce < FIRST_COUNT;
-            boolean hasPermit = isCold && coldReads.tryAcquire();
+            boolean isCold = mostAtOnce < FIRST_COUNT && left > FIRST_COUNT;
+            boolean hasPermit = isCold && awaitPermit();
+            wasTurnedAway = isCold && !hasPermit;
             try {
-                read(
-                        first.sequence(),
-                        isCold && !hasPermit ? 1 : Math.min(count, left),
-                        mostAtOnce,
-                        bytes,
-                        records,
-                        deadline);
+                read(first.sequence(), wasTurnedAway ? 1 : Math.min(count, left), mostAtOnce, bytes, records, deadline);
             } finally {
                 coldReads.release(hasPermit ? 1 : 0);
             }

@@ -41,7 +41,9 @@ public final class SharedRestore {
             for (; next.isPresent() && !write.isFull(); next = messages.next()) {
                 add(next.get(), write);
             }
-            if (next.isEmpty() && (write.count() == 0 || write.last().position() < last)) {
+            if (next.isPresent()) {
+                write.leaveUnfinished();
+            } else if (write.count() == 0 || write.last().position() < last) {
                 write.addMarker(last);
             }
             head = streams.append(write, deadlines.get());

@@ -14,6 +14,9 @@ public record SharedSubjects(String written, String receipts) {
     /** Begins the subjects on which shards republish their records. */
     static final String STORED = "_STORED.";
 
+    /** Begins the subjects on which a node asks for its turn in a room with one byte, and ends it with none. */
+    static final String TURN = "_TURN.";
+
     public static SharedSubjects ofNode(String name) {
         String token = HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8));
         return new SharedSubjects("_IN." + token + ".", "_OUT." + token + ".");

@@ -68,7 +68,8 @@ final class SharedTraffic implements AutoCloseable {
                 writing = connection;
                 dispatcher(connection, this::fromShard)
                         .subscribe(SharedSubjects.STORED + "*.*")
-                        .subscribe(inbox + "*");
+                        .subscribe(inbox + "*")
+                        .subscribe(SharedSubjects.TURN + "*", this::fromNode);
             });
             isWriting = true;
             sequencer.start();
@@ -103,6 +104,11 @@ final class SharedTraffic implements AutoCloseable {
         } catch (MalformedException e) {
             log.trace("a peer has published on the history subject of no room");
         }
+    }
+
+    private void fromNode(Message turn) {
+        sequencer.turnChanged(
+                new RoomId(turn.getSubject().substring(SharedSubjects.TURN.length())), turn.getData().length > 0);
     }
 
     private void fromShard(Message message) {

@@ -46,7 +46,7 @@ public final class HistoryReader {
      * @throws HistoryUnavailableException when the servers do not return it within the limit
      */
     public HistoryPage read(RoomId room, long after, int count, RecordVisibility visibility) {
-        return read(streams.messages(room), after, count, visibility);
+        return read(new OwnMessages(streams, room), after, count, visibility);
     }
 
     /** Reads the next page of a history of either kind. */

@@ -115,9 +115,4 @@ public interface HistoryStreams {
      * @throws HistoryUnavailableException when no replica answers within the limit
      */
     List<HistoryRecord> batch(RoomId room, long from, int count, long bytes, Duration limit);
-
-    /** Returns the messages in the stream of a room, without a request. */
-    default HistoryMessages messages(RoomId room) {
-        return new OwnMessages(this, room);
-    }
 }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /** The messages of a room that has a stream of its own, whose sequences are their positions. */
-record OwnMessages(HistoryStreams streams, RoomId room) implements HistoryMessages {
+public record OwnMessages(HistoryStreams streams, RoomId room) implements HistoryMessages {
     @Override
     public HistoryRange range(Duration limit) {
         return streams.range(room, limit);

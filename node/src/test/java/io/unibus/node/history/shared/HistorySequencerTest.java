@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.impl.Headers;
 import io.unibus.protocol.RoomId;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +19,11 @@ final class HistorySequencerTest {
     private static final SharedRoom ROOM = new SharedRoom(new RoomId("task"), 0);
     private static final SharedRoom OTHER = new SharedRoom(new RoomId("other"), 0);
 
-    private record Sent(String subject, Optional<String> replyTo, Headers headers, ShardRecord record) {}
+    private record Sent(String subject, Optional<String> replyTo, Headers headers, ByteBuffer body) {
+        ShardRecord record() {
+            return ShardRecord.parse(0, body.array());
+        }
+    }
 
     private final AtomicLong nanos = new AtomicLong();
     private final SharedIndex index = new SharedIndex();
@@ -31,7 +36,7 @@ final class HistorySequencerTest {
             room -> false,
             (room, outcome) -> loaded.add(room),
             (subject, replyTo, headers, body) ->
-                    sent.add(new Sent(subject, Optional.ofNullable(replyTo), headers, ShardRecord.parse(0, body))),
+                    sent.add(new Sent(subject, Optional.ofNullable(replyTo), headers, ByteBuffer.wrap(body))),
             "inbox.",
             nanos::get,
             shard -> OptionalLong.of(1_000));
@@ -126,5 +131,44 @@ final class HistorySequencerTest {
         pass(3);
         offer(ROOM, 1);
         assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void aNodeThatKeepsLosingAsksForItsTurnAndEndsIt() {
+        offer(ROOM, 1);
+        for (int i = 0; i < 3; i++) {
+            answer(ShardWrite.Verdict.BUSY);
+            pass(0);
+        }
+        answer(ShardWrite.Verdict.STORED);
+        assertThat(sent)
+                .filteredOn(one -> one.subject().equals("_TURN.task"))
+                .extracting(one -> one.body().capacity())
+                .containsExactly(1, 0);
+    }
+
+    @Test
+    void aNodeWaitsForAnothersTurnButNotForLong() {
+        sequencer.turnChanged(ROOM.id(), true);
+        sequencer.turnChanged(OTHER.id(), true);
+        offer(ROOM, 1);
+        offer(OTHER, 1);
+        assertThat(sent).isEmpty();
+        sequencer.turnChanged(ROOM.id(), false);
+        assertThat(sent).hasSize(1);
+        pass(1);
+        assertThat(sent).hasSize(2);
+    }
+
+    @Test
+    void nothingIsAppendedToHalfAnImport() {
+        RecordMark half = start.next(1, 1, 50).unfinished().at(3);
+        index.stored(ROOM, half);
+        offer(ROOM, 1);
+        pass(1);
+        assertThat(sent).isEmpty();
+        index.stored(ROOM, half.next(2, 1, 50).at(4));
+        pass(1);
+        assertThat(last().record().mark().position()).isEqualTo(3);
     }
 }

@@ -16,7 +16,7 @@ final class ShardRecordTest {
     @Test
     void theStoredFormStaysReadable() {
         ShardRecord record = ShardRecord.parse(9, HexFormat.of().parseHex(STORED));
-        assertThat(record.mark()).isEqualTo(new RecordMark(9, 7, 1, 2, 1_000, 100, 40));
+        assertThat(record.mark()).isEqualTo(new RecordMark(9, 7, 1, 2, 1_000, 100, 40, false));
         assertThat(record.message().data()).containsExactly(42);
         assertThat(HexFormat.of().formatHex(record.toBytes())).isEqualTo(STORED);
     }
