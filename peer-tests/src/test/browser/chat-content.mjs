@@ -199,6 +199,11 @@ async function queueShowsFailuresFirst(page) {
   await see(page, '#job-range', 'No jobs found. Only the last 1,000');
   await press(page, 'Search older jobs');
   await see(page, '#job-rows', /^donescan first/);
+  const id = (await rows.getByRole('link').getAttribute('href')).split('=').at(-1);
+  await page.getByLabel('Search jobs').fill('torn');
+  await see(page, '#job-rows tr:only-child', 'scan bad');
+  await page.getByLabel('Search jobs').fill(id);
+  await see(page, '#job-rows tr:only-child', 'scan first');
 
   await page.getByLabel('Search jobs').fill('');
   await page.getByLabel('Service', { exact: true }).selectOption('idle');

@@ -1,6 +1,7 @@
 package io.unibus.gateway.chat;
 
 import io.unibus.client.job.JobDetails;
+import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.gateway.json.Json;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -20,12 +22,14 @@ import java.util.stream.Collectors;
  *
  * @param phase empty for all, like the service and the text
  * @param text in lower case; the beginning of an id, or a part of a key, a group, a schedule or an error
- * @param depth the number of done and cancelled jobs to look at, since older ones must be read from a node
+ * @param depth the number of done and cancelled jobs to look at, since older ones must be read from a node. A whole id is
+ *     found at any depth
  */
 record JobSearch(String phase, String service, String text, int offset, int limit, int depth) {
     private static final int MOST_LISTED = 100;
     private static final int MOST_SKIPPED = 10_000_000;
-    private static final int MOST_DEPTH = 100_000;
+    private static final int MOST_DEPTH = 10_000;
+    private static final Pattern WHOLE_ID = Pattern.compile("[0-9a-f]{32}");
 
     static JobSearch read(JsonMap params) {
         return new JobSearch(
@@ -66,6 +70,10 @@ record JobSearch(String phase, String service, String text, int offset, int limi
             List<JobDetails> ended = queue.list(JobEndings.FINAL, depth);
             collect(ended, found);
             isPartial = ended.size() == depth && missing(found) > 0;
+        }
+        if (isPartial && found.isEmpty() && WHOLE_ID.matcher(text).matches()) {
+            collect(queue.find(text).map(JobHandle::details).stream().toList(), found);
+            isPartial = found.isEmpty();
         }
         return Json.object()
                 .with(

@@ -5,9 +5,12 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.operation.Operations;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.session.Operation;
+import io.unibus.gateway.view.GatewayException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
 /** The methods that the page may use: some of the gateway's, and a few of its own, which are no API. Thread-safe. */
@@ -39,12 +42,17 @@ final class PageOperations {
             "files.delete",
             "cancel");
 
+    private static final int TURN_SECONDS = 60;
+
+    /** Bounds the memory of the methods that may copy all open or failed jobs of a queue. */
+    private final Semaphore turn = new Semaphore(1, true);
+
     private final Map<String, Operation> own;
 
     PageOperations(PageDownloads downloads) {
         this.own = Map.of(
-                "queue.search", inRoom((room, params) -> JobSearch.read(params).run(room.jobs())),
-                "queue.endings", inRoom((room, params) -> JobEndings.of(room.jobs())),
+                "queue.search", inTurn((room, params) -> JobSearch.read(params).run(room.jobs())),
+                "queue.endings", inTurn((room, params) -> JobEndings.of(room.jobs())),
                 "files.link", inRoom((room, params) -> downloads.link(room.files(), params.requiredText("id"))));
     }
 
@@ -53,6 +61,28 @@ final class PageOperations {
                 OpenRequest.Kind.WAITING,
                 Operation.Place.WORKER,
                 (request, params) -> request.succeed(code.apply(request.room(params), params)));
+    }
+
+    private Operation inTurn(BiFunction<BusRoom, JsonMap, JsonMap> code) {
+        return inRoom((room, params) -> {
+            awaitTurn();
+            try {
+                return code.apply(room, params);
+            } finally {
+                turn.release();
+            }
+        });
+    }
+
+    private void awaitTurn() {
+        try {
+            if (!turn.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS)) {
+                throw new GatewayException("overloaded", "another search is still running: wait for it to end");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw GatewayException.closed();
+        }
     }
 
     boolean has(String method) {

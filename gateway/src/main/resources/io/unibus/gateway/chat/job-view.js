@@ -59,8 +59,10 @@ export function showJob(room, id, me) {
   fill(byId('job-back'), info.room_id, () => [routeLink({ room: info.room_id }, '← All jobs')]);
   fill(byId('job-problem'), [id, problem], () => [problem && `The job could not be read: ${problem}`]);
   const state = [job?.id, job?.phase, job?.cancelling];
-  fill(byId('job-title'), state, () =>
-    job ? [el('code', '', job.service), ' ', el('bdi', '', job.key ?? shortId(job)), ' ', phasePill(job)] : ['Job'],
+  fill(byId('job-title'), [state, problem], () =>
+    job
+      ? [el('code', '', job.service), ' ', el('bdi', '', job.key ?? shortId(job)), ' ', phasePill(job)]
+      : [problem ? 'Job' : 'Loading the job…'],
   );
   fill(byId('job-actions'), [state, room.isOwner(me)], () => (job ? jobActions(room, job, me, byId('job-problem')) : []));
   const facts = job && { ...job, progress: undefined, steps: undefined };

@@ -149,7 +149,7 @@ phases.append(new Option('All states', ''), ...COUNTS.map(([phase]) => new Optio
 search.addEventListener('input', () => shown?.search({ text: search.value }));
 services.addEventListener('change', () => shown?.search({ service: services.value }));
 phases.addEventListener('change', () => shown?.search({ phase: phases.value }));
-byId('jobs-deeper').addEventListener('click', () => shown?.search({ ...shown.filter, depth: shown.filter.depth * 10 }));
+byId('jobs-deeper').addEventListener('click', () => shown?.search({ ...shown.filter, depth: DEPTHS.most }));
 for (const [id, step] of Object.entries({ 'jobs-previous': -PAGE_JOBS, 'jobs-next': PAGE_JOBS })) {
   byId(id).addEventListener('click', () => {
     if (byId(id).ariaDisabled !== 'true') shown?.search({ ...shown.filter, offset: Math.max(0, shown.filter.offset + step) });

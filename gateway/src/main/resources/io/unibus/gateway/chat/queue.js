@@ -8,7 +8,7 @@ import { Poll } from './poll.js';
 
 export const PAGE_JOBS = 25;
 /** The numbers of done and cancelled jobs that a search looks at. */
-export const DEPTHS = { usual: 1_000, most: 100_000 };
+export const DEPTHS = { usual: 1_000, most: 10_000 };
 const SLOW_MS = 5_000;
 
 export class Queue {
@@ -50,8 +50,9 @@ export class Queue {
   /** @param {string} id */
   refreshJob(id) {
     this.job.refresh({ id });
+    if (!this.job.isAnswered || !this.job.value) return; // or the gateway would search the log for an old job twice
     this.content.refresh({ id, takes_files: true }, Infinity);
-    if (this.job.isAnswered && this.job.value?.state === 'done') this.result.refresh({ id, takes_files: true }, Infinity);
+    if (this.job.value.state === 'done') this.result.refresh({ id, takes_files: true }, Infinity);
   }
 
   /** @param {Partial<Filter>} change the search begins again, unless this says where */
