@@ -2,6 +2,7 @@
 
 import { safeName } from './attachment.js';
 import { button, byId, el, fill, place, problemLine, rowOf, sizeOf } from './dom.js';
+import { scrollToEnd } from './timeline.js';
 
 /** @import { Upload } from './files.js' */
 /** @import { Room } from './room.js' */
@@ -27,6 +28,7 @@ function take(files) {
   refused = obstacle();
   if (!refused) for (const file of Array.from(files ?? [])) current?.files.send(file);
   showUploads(current);
+  scrollToEnd();
 }
 
 /** @param {Upload} upload */
