@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param connections the numbers of connections of the loads, one after the other
  * @param memberships the size of the largest store of the part {@code growth}
  * @param records the number of records of the part {@code migration}, and of jobs of {@code job-size}; a backlog has a tenth
+ * @param rooms the number of rooms of the part {@code histories}
  * @param isJson whether the result is JSON
  */
 record BenchmarkOptions(
@@ -25,11 +26,12 @@ record BenchmarkOptions(
         List<Integer> connections,
         int memberships,
         int records,
+        int rooms,
         boolean isJson) {
     private static final BenchmarkOptions DEFAULT =
-            new BenchmarkOptions(List.of(), 3, 2, 10, List.of(1, 16, 128), 100_000, 100_000, false);
-    private static final BenchmarkOptions QUICK =
-            new BenchmarkOptions(List.of(), 1, 1, 1, List.of(16), 1_000, 1_000, false);
+            new BenchmarkOptions(List.of(), 3, 2, 10, List.of(1, 16, 128), 100_000, 100_000, 10_000, false);
+    private static final BenchmarkOptions QUICK = new BenchmarkOptions(
+            List.of(), 1, 1, 1, List.of(16), 1_000, 1_000, ManyHistoriesBenchmark.LEAST_ROOMS, false);
 
     /**
      * Parses a command line.
@@ -44,6 +46,7 @@ record BenchmarkOptions(
         int warmUp = base.warmUp;
         int memberships = base.memberships;
         int records = base.records;
+        int rooms = base.rooms;
         boolean isJson = false;
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
@@ -56,6 +59,7 @@ record BenchmarkOptions(
                 case "--seconds" -> seconds = number(arguments, ++i);
                 case "--warm-up" -> warmUp = number(arguments, ++i);
                 case "--memberships" -> memberships = number(arguments, ++i);
+                case "--rooms" -> rooms = number(arguments, ++i);
                 case "--records" -> records = number(arguments, ++i);
                 default ->
                     parts.add(BenchmarkPart.find(argument)
@@ -63,10 +67,14 @@ record BenchmarkOptions(
                                     "there is no " + (argument.startsWith("-") ? "option " : "part ") + argument)));
             }
         }
+        if (rooms < ManyHistoriesBenchmark.LEAST_ROOMS) {
+            throw new IllegalArgumentException(
+                    "--rooms needs at least " + ManyHistoriesBenchmark.LEAST_ROOMS + ", not " + rooms);
+        }
         Stream<BenchmarkPart> chosen = Stream.of(BenchmarkPart.values())
                 .filter(part -> parts.isEmpty() ? part.isDefault() : parts.contains(part));
         return new BenchmarkOptions(
-                chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, isJson);
+                chosen.toList(), rounds, seconds, warmUp, base.connections, memberships, records, rooms, isJson);
     }
 
     /** Returns the duration of a load on etcd, half that of the others. */

@@ -20,6 +20,7 @@ enum BenchmarkPart {
     WEBSOCKET,
     PORTS,
     HISTORY,
+    HISTORIES,
     GATEWAY,
     FILES,
     FILE_MEMORY,
@@ -60,6 +61,7 @@ enum BenchmarkPart {
             case HISTORY -> new HistoryBenchmark(run).run();
             case FILES -> new FileBenchmark(run).run();
             case FILE_MEMORY -> new FileMemoryBenchmark(run).run();
+            case HISTORIES -> ManyHistoriesBenchmark.run(run);
             case GATEWAY -> new GatewayBenchmark(run).run();
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();

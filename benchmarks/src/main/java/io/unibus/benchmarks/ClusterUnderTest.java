@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 
 /** Three packaged nodes, started through {@code bin/unibus-cluster} in a directory of their own. The creator closes it. */
@@ -58,7 +59,35 @@ final class ClusterUnderTest implements RunningBus {
 
     @Override
     public Path data() {
-        return directory.resolve("node1/data");
+        return data(1);
+    }
+
+    /** Returns the data directory of a node, 1 to 3. */
+    Path data(int node) {
+        return directory.resolve("node" + node + "/data");
+    }
+
+    @Override
+    public URI bus() {
+        return URI.create("nats://" + network + ".1:4222");
+    }
+
+    /** Kills a node and its server, as if the host had died. */
+    void kill(int node) throws IOException, InterruptedException {
+        run("kill", Integer.toString(node), "--host");
+    }
+
+    /** Runs {@code unibus snapshot export} or {@code import} on the first node. */
+    void snapshot(String command, String file) throws IOException, InterruptedException {
+        run(
+                new ProcessBuilder(
+                        script.resolveSibling("unibus").toString(),
+                        "snapshot",
+                        command,
+                        file,
+                        "--data-dir",
+                        data().toString()),
+                command + ".log");
     }
 
     @Override
@@ -87,8 +116,9 @@ final class ClusterUnderTest implements RunningBus {
         }
     }
 
-    private void run(String command) throws IOException, InterruptedException {
+    private void run(String command, String... arguments) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(script.toString(), command);
+        builder.command().addAll(List.of(arguments));
         builder.environment().put("UNIBUS_CLUSTER_DIR", directory.toString());
         builder.environment().put("UNIBUS_CLUSTER_NETWORK", network);
         run(builder, command + ".log");

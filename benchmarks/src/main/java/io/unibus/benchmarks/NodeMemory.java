@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -71,6 +72,13 @@ record NodeMemory(Path data) {
         } catch (IOException e) {
             return Optional.empty();
         }
+    }
+
+    /** Returns the Java process and its child. */
+    List<ProcessHandle> processes() throws IOException {
+        return List.of(
+                ProcessHandle.of(pid("pid")).orElseThrow(),
+                ProcessHandle.of(pid("child_pid")).orElseThrow());
     }
 
     private long pid(String field) throws IOException {

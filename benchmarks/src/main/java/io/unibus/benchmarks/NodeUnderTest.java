@@ -67,8 +67,8 @@ final class NodeUnderTest implements RunningBus {
         return URI.create(ready.group(1));
     }
 
-    /** Returns the URL of the bus for clients. */
-    URI bus() {
+    @Override
+    public URI bus() {
         return URI.create(ready.group(2));
     }
 
@@ -103,6 +103,11 @@ final class NodeUnderTest implements RunningBus {
             }
         }
         return shares;
+    }
+
+    /** Kills the node and its server, as if the host had died. */
+    void kill() throws IOException {
+        new NodeMemory(data).processes().forEach(ProcessHandle::destroyForcibly);
     }
 
     @Override

@@ -10,6 +10,9 @@ interface RunningBus extends Closeable {
     /** Returns the URL of the node's control plane. */
     URI url();
 
+    /** Returns the URL of the node's bus for clients. */
+    URI bus();
+
     /** Returns the node's data directory. */
     Path data();
 

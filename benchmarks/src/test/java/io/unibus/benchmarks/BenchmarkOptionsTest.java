@@ -39,6 +39,8 @@ final class BenchmarkOptionsTest {
 
     @Test
     void wrongArgumentsAreRefused() {
+        assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("--rooms", "9")))
+                .hasMessage("--rooms needs at least 400, not 9");
         assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("reed"))).hasMessage("there is no part reed");
         assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("--fast"))).hasMessage("there is no option --fast");
         assertThatThrownBy(() -> BenchmarkOptions.parse(List.of("--rounds")))
