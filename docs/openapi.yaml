@@ -924,6 +924,10 @@ paths:
         - $ref: "#/components/parameters/PageLimit"
         - $ref: "#/components/parameters/Cursor"
         - $ref: "#/components/parameters/Usage"
+        - name: rooms
+          in: query
+          description: Limits the list to these rooms, given as 1 to 50 ids with commas between them. Nodes before 0.3 ignore it.
+          schema: { type: string, pattern: "^[A-Za-z0-9_-]{1,64}(,[A-Za-z0-9_-]{1,64}){0,49}$" }
       responses:
         "200":
           description: All its rooms, ordered by room id; empty if the endpoint is not a member of any.

@@ -27,6 +27,7 @@ import io.unibus.protocol.RekeyRequest;
 import io.unibus.protocol.RemoveMemberRequest;
 import io.unibus.protocol.RenameUserRequest;
 import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomHint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomKey;
 import io.unibus.protocol.RoomLinks;
@@ -42,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -435,6 +437,23 @@ public final class ControlPlaneClient {
         @Override
         public List<MemberRoom> roomsOf(Endpoint member) {
             return ControlPlaneClient.this.roomsOf(member);
+        }
+
+        @Override
+        public List<MemberRoom> roomsOf(Endpoint member, Set<RoomId> rooms) {
+            List<String> ids = rooms.stream().map(RoomId::value).sorted().toList();
+            List<MemberRoom> entries = new ArrayList<>();
+            for (int from = 0; from < ids.size(); from += RoomHint.MOST_ROOMS) {
+                List<String> some = ids.subList(from, Math.min(ids.size(), from + RoomHint.MOST_ROOMS));
+                list(
+                                "/members/" + member + "/rooms",
+                                IN_PAGES + "&rooms=" + String.join(",", some),
+                                MemberRoom::fromJson)
+                        .stream()
+                        .filter(entry -> some.contains(entry.roomId().value())) // nodes before 0.3 list all
+                        .forEach(entries::add);
+            }
+            return entries;
         }
 
         @Override

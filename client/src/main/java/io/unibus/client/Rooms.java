@@ -1,6 +1,5 @@
 package io.unibus.client;
 
-import io.unibus.client.internal.chain.AwaitedChains;
 import io.unibus.client.internal.chain.RoomChains;
 import io.unibus.client.internal.chain.RoomFinder;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
@@ -8,6 +7,7 @@ import io.unibus.client.internal.invitation.InvitationDesk;
 import io.unibus.client.internal.invitation.InvitationParts;
 import io.unibus.client.internal.invitation.InvitationRoutes;
 import io.unibus.client.internal.invitation.RoomEntrance;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.state.ChainPins;
 import io.unibus.client.internal.state.ClientState;
 import io.unibus.client.internal.state.MemoryPins;
@@ -97,7 +97,7 @@ public final class Rooms {
         this.client = client;
         this.identity = identity;
         this.random = new SecureRandom();
-        this.chains = new RoomChains(client.routes(), state.pins(), new AwaitedChains(state.awaited()));
+        this.chains = new RoomChains(client.routes(), state);
         this.changes = new SignedChanges(client, identity, random, chains);
         this.strings = new InvitationDesk(new InvitationParts(
                 identity.endpoint(),
@@ -208,6 +208,7 @@ public final class Rooms {
     /**
      * Deletes a room with its members, keys, links and history, permanently. For its owners, and for admins. Members
      * keep what they have verified and received. They learn of the deletion from the node, without a signature that proves it.
+     * The state directory of the caller keeps only a tombstone of all but its latest deleted rooms.
      */
     public void delete(RoomId room) {
         new OutcomeResolver<>(
@@ -218,6 +219,11 @@ public final class Rooms {
                         },
                         () -> isDeleted(room) ? Optional.of(true) : Optional.empty())
                 .run();
+        try {
+            chains.deleted().add(room, this::isDeleted);
+        } catch (ClientException e) { // the room is deleted all the same
+            ClientLog.warn("the state of deleted rooms is not freed yet: {0}", e.getMessage());
+        }
     }
 
     private boolean isDeleted(RoomId room) {

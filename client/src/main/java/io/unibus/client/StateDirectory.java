@@ -72,6 +72,7 @@ public final class StateDirectory implements AutoCloseable {
                     new FileRoomMemory(path, roomsPath, locks),
                     new FileFolder(path.resolve(FileFolder.ISSUED), locks),
                     new FileFolder(path.resolve(FileFolder.AWAITED), locks),
+                    new FileFolder(path.resolve("deleted"), ".txt", locks),
                     locks::close));
         } catch (IOException e) {
             throw new StateDirectoryException("cannot use the state directory " + directory + ": " + e, e);

@@ -80,6 +80,7 @@ final class FakeRoutes {
     }
 
     FakeRoom add(FakeRoom room) {
+        tombstones.remove(room.id);
         rooms.put(room.id, room);
         return room;
     }

@@ -44,4 +44,10 @@ final class SimulatedDisk implements RoomMemory {
     public PositionStore positions(RoomId room, String name) {
         return memory.positions(room, name);
     }
+
+    @Override
+    public void forget(Set<RoomId> deleted) {
+        memory.forget(deleted);
+        marks.keySet().removeAll(deleted);
+    }
 }

@@ -4,8 +4,10 @@ import dagger.Module;
 import dagger.Provides;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.kv.ConnectionSource;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.inject.Named;
 
@@ -31,6 +33,11 @@ final class BusModule {
 
     @Provides
     static Consumer<Set<Endpoint>> hints(NodeBus bus) {
+        return bus::hint;
+    }
+
+    @Provides
+    static BiConsumer<RoomId, Set<Endpoint>> roomHints(NodeBus bus) {
         return bus::hint;
     }
 }

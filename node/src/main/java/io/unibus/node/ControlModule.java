@@ -12,11 +12,13 @@ import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import javax.inject.Singleton;
@@ -36,7 +38,7 @@ final class ControlModule {
             NodeConfig config,
             DenialCounter denials,
             AuditLog auditLog,
-            Consumer<Set<Endpoint>> hints,
+            BiConsumer<RoomId, Set<Endpoint>> hints,
             RoomHistories histories,
             Optional<ClusterKeeper> cluster) {
         return new ControlPlane(

@@ -86,6 +86,9 @@ public interface Store extends UserStore {
     /** Returns a page of {@link #roomsOf(Endpoint)}. */
     List<MemberRoom> roomsOf(Endpoint endpoint, PageRequest<RoomId> page);
 
+    /** Returns the size of {@link #roomsOf(Endpoint)}, without reading a room. */
+    long countRoomsOf(Endpoint endpoint);
+
     /** Returns a page of all rooms, ordered by room id. */
     List<Room> rooms(PageRequest<RoomId> page);
 

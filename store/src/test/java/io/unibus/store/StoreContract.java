@@ -486,6 +486,8 @@ public abstract class StoreContract {
         }
         List<RoomId> ids = store.roomsOf(ALICE).stream().map(MemberRoom::roomId).toList();
         assertThat(ids).containsExactlyElementsOf(new TreeSet<>(ORDERED));
+        assertThat(store.countRoomsOf(ALICE)).isEqualTo(ids.size());
+        assertThat(store.countRoomsOf(BOB)).isZero();
     }
 
     @Test

@@ -1,13 +1,17 @@
 package io.unibus.node.bus;
 
-import io.nats.client.Connection;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.nats.client.impl.Headers;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomHint;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.kv.ConnectionSource;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,40 +31,52 @@ final class HintPublisher implements AutoCloseable {
 
     private final ConnectionSource control;
     private final DaemonWorker worker = new DaemonWorker("bus-hints");
-    /** The endpoints whose hints are not sent yet. */
-    private final Set<Endpoint> pending = new HashSet<>();
+    /** The changed rooms of each endpoint whose hint is not sent yet. */
+    @GuardedBy("this")
+    private Map<Endpoint, Set<RoomId>> pending = new HashMap<>();
 
     /** @param control leads to the account that exports the hints */
     HintPublisher(ConnectionSource control) {
         this.control = control;
     }
 
-    /** Sends a hint to each endpoint, in the background. */
+    /** Sends each endpoint a hint that names a room, in the background. */
+    void publish(RoomId room, Collection<Endpoint> endpoints) {
+        gather(Set.of(room), endpoints);
+    }
+
+    /** Sends each endpoint a hint that names no room, in the background. */
     void publish(Collection<Endpoint> endpoints) {
-        synchronized (pending) {
-            if (pending.isEmpty()) {
-                worker.after(GATHER_MILLIS, this::sendPending);
-            }
-            pending.addAll(endpoints);
+        gather(Set.of(), endpoints);
+    }
+
+    private synchronized void gather(Set<RoomId> rooms, Collection<Endpoint> endpoints) {
+        if (pending.isEmpty()) {
+            worker.after(GATHER_MILLIS, () -> takePending().forEach(this::send));
+        }
+        for (Endpoint endpoint : endpoints) {
+            pending.computeIfAbsent(endpoint, first -> new HashSet<>()).addAll(rooms);
         }
     }
 
-    private void sendPending() {
-        List<Endpoint> endpoints;
-        synchronized (pending) {
-            endpoints = List.copyOf(pending);
-            pending.clear();
-        }
-        publishNow(endpoints);
+    private synchronized Map<Endpoint, Set<RoomId>> takePending() {
+        Map<Endpoint, Set<RoomId>> taken = pending;
+        pending = new HashMap<>();
+        return taken;
     }
 
-    /** Sends a hint to each endpoint without gathering. */
+    /** Sends each endpoint a hint that names no room, without gathering. */
     void publishNow(Collection<Endpoint> endpoints) {
+        endpoints.forEach(endpoint -> send(endpoint, Set.of()));
+    }
+
+    private void send(Endpoint endpoint, Set<RoomId> rooms) {
+        Headers headers = new Headers();
+        RoomHint.header(rooms).ifPresent(value -> headers.put(RoomHint.HEADER, value));
         try {
-            Connection connection = control.connection();
-            endpoints.forEach(endpoint -> connection.publish(BusSubjects.hints(endpoint), NOTHING));
+            control.connection().publish(BusSubjects.hints(endpoint), headers, NOTHING);
         } catch (RuntimeException e) { // not connected, or reconnecting
-            log.debug("no hints of a change were sent to {} endpoints: {}", endpoints.size(), e.getMessage());
+            log.debug("no hint of a change was sent to {}: {}", endpoint, e.getMessage());
         }
     }
 

@@ -23,6 +23,7 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -150,7 +151,12 @@ public final class NodeBus implements AutoCloseable {
         revocations.follow(store);
     }
 
-    /** Notifies peers of changes of their rooms, best effort. Never blocks. */
+    /** Notifies peers of a change of a room, best effort. Never blocks. */
+    public void hint(RoomId room, Collection<Endpoint> endpoints) {
+        hints.publish(room, endpoints);
+    }
+
+    /** Notifies peers of something that has changed no room, such as a joiner. Never blocks. */
     public void hint(Collection<Endpoint> endpoints) {
         hints.publish(endpoints);
     }

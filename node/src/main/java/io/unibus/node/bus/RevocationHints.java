@@ -3,13 +3,14 @@ package io.unibus.node.bus;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.ChangeListener;
 import io.unibus.store.ChangePosition;
 import io.unibus.store.Store;
 import io.unibus.store.StoreChange;
 import io.unibus.store.errors.StoreException;
 import java.util.Collection;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,10 +27,10 @@ final class RevocationHints implements AutoCloseable {
     /** Enough for half a minute, after which clients have asked without a hint. */
     private static final int ATTEMPTS = 30;
 
-    private final Consumer<Collection<Endpoint>> hints;
+    private final BiConsumer<RoomId, Collection<Endpoint>> hints;
     private final DaemonWorker worker = new DaemonWorker("bus-revocations");
 
-    RevocationHints(Consumer<Collection<Endpoint>> hints) {
+    RevocationHints(BiConsumer<RoomId, Collection<Endpoint>> hints) {
         this.hints = hints;
     }
 
@@ -46,7 +47,8 @@ final class RevocationHints implements AutoCloseable {
             for (MemberRoom room : store.roomsOf(revoked)) {
                 if (room.policy().encrypted()) {
                     store.findRoom(room.roomId())
-                            .ifPresent(state -> hints.accept(state.members().keySet()));
+                            .ifPresent(state ->
+                                    hints.accept(room.roomId(), state.members().keySet()));
                 }
             }
         } catch (StoreException e) {

@@ -2,16 +2,23 @@ package io.unibus.node.control;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
+import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
 import io.unibus.store.Store;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Decides the permissions of endpoints on the bus, with bus-auth {@code enforce}. Thread-safe. */
 final class BusAccessPolicy {
     /** So many rooms always fit. */
     private static final int FEW_ROOMS = 500;
+
+    /** So many rooms are listed about as quickly as a few are looked up. */
+    private static final int SHORT_LIST = 32;
 
     private final Store store;
 
@@ -21,6 +28,29 @@ final class BusAccessPolicy {
 
     /** Returns the permissions of an endpoint whose identity is proven. */
     BusAccess of(Endpoint endpoint) {
+        return ifActive(endpoint, () -> new BusAccess.Granted(granted(store.roomsOf(endpoint))));
+    }
+
+    /** Returns the permissions in some rooms. The work is limited both by their number and by that of the endpoint's rooms. */
+    BusAccess of(Endpoint endpoint, Set<RoomId> wanted, Set<GrantedRoom> held) {
+        return ifActive(endpoint, () -> {
+            boolean listsAll = store.countRoomsOf(endpoint) <= Math.max(SHORT_LIST, wanted.size() - held.size());
+            List<GrantedRoom> rooms = granted(
+                    listsAll
+                            ? store.roomsOf(endpoint)
+                            : NamedRooms.of(store, endpoint, wanted).toList());
+            return new BusAccess.Granted(
+                    rooms, listsAll ? Optional.empty() : Optional.of(wanted), obsolete(held, Set.copyOf(rooms)));
+        });
+    }
+
+    private Set<GrantedRoom> obsolete(Set<GrantedRoom> held, Set<GrantedRoom> present) {
+        return held.stream()
+                .filter(room -> !present.contains(room) && room.hasOwnSubjects() && store.isDeleted(room.roomId()))
+                .collect(Collectors.toSet());
+    }
+
+    private BusAccess ifActive(Endpoint endpoint, Supplier<BusAccess> access) {
         Optional<User> user = store.findUser(endpoint);
         if (user.isEmpty()) {
             return new BusAccess.Denied(DenialReason.USER_UNKNOWN);
@@ -28,9 +58,12 @@ final class BusAccessPolicy {
         if (!user.get().isActive()) {
             return new BusAccess.Denied(DenialReason.USER_REVOKED);
         }
-        List<MemberRoom> rooms = store.roomsOf(endpoint);
+        return access.get();
+    }
+
+    private static List<GrantedRoom> granted(List<MemberRoom> rooms) {
         List<MemberRoom> ordered = rooms.size() <= FEW_ROOMS ? rooms : inOrderOfJoining(rooms);
-        return new BusAccess.Granted(ordered.stream().map(GrantedRoom::of).toList());
+        return ordered.stream().map(GrantedRoom::of).toList();
     }
 
     /**

@@ -45,10 +45,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Decides what callers may do with rooms and users, and does it. Thread-safe.
@@ -72,7 +73,7 @@ public final class ControlPlane {
     private final Duration opTimeout;
     private final BusAuth mode;
     private final DenialCounter denials;
-    private final Consumer<Set<Endpoint>> hints;
+    private final BiConsumer<RoomId, Set<Endpoint>> hints;
     private final RoomHistories histories;
     private final RoomQuota roomQuota;
     private final QueueGate queueGate;
@@ -84,7 +85,7 @@ public final class ControlPlane {
 
     /**
      * @param denials counts callers that are not on the allowlist, or were revoked
-     * @param hints receives, after each committed change of a room, its members before and after; must neither block
+     * @param hints receives, after each committed change of a room, its id and its members before and after; must neither block
      *     nor throw
      */
     public ControlPlane(
@@ -96,7 +97,7 @@ public final class ControlPlane {
             BusAuth mode,
             DenialCounter denials,
             AuditLog auditLog,
-            Consumer<Set<Endpoint>> hints,
+            BiConsumer<RoomId, Set<Endpoint>> hints,
             RoomHistories histories,
             UserLimits limits,
             Supplier<RecordGate> recordGate) {
@@ -152,6 +153,15 @@ public final class ControlPlane {
         return busAccess.of(endpoint);
     }
 
+    /**
+     * Returns the permissions for connections that want only some rooms. It may leave out the others.
+     *
+     * @param held those of the wanted rooms that the connections have
+     */
+    public BusAccess busAccess(Endpoint endpoint, Set<RoomId> wanted, Set<GrantedRoom> held) {
+        return busAccess.of(endpoint, wanted, held);
+    }
+
     public Outcome<Room> createRoom(AdmittedCaller caller, CreateRoomRequest request) {
         RoomId id = request.roomId().orElseGet(() -> roomIdOf(request));
         return counted(
@@ -166,7 +176,7 @@ public final class ControlPlane {
                                         caller, created.room(), () -> commitCreation(caller, created))))
                 .map(created -> {
                     histories.created(created);
-                    hints.accept(created.members().keySet());
+                    hints.accept(id, created.members().keySet());
                     return created.room();
                 });
     }
@@ -213,7 +223,7 @@ public final class ControlPlane {
                         state -> OptionalLong.empty())
                 .map(deleted -> {
                     histories.deleted(deleted);
-                    hints.accept(deleted.members().keySet());
+                    hints.accept(id, deleted.members().keySet());
                     return id;
                 });
     }
@@ -335,12 +345,26 @@ public final class ControlPlane {
 
     /** Returns a page of the rooms that an endpoint is a member of, ordered by room id. */
     public Outcome<List<MemberRoom>> roomsOf(AdmittedCaller caller, Endpoint endpoint, PageRequest<RoomId> page) {
+        return listRooms(caller, endpoint, () -> store.roomsOf(endpoint, page).stream());
+    }
+
+    /** Returns a page of those of the named rooms that an endpoint is a member of, ordered by room id. */
+    public Outcome<List<MemberRoom>> roomsOf(
+            AdmittedCaller caller, Endpoint endpoint, Set<RoomId> named, PageRequest<RoomId> page) {
+        Set<RoomId> later = page.after()
+                .<Set<RoomId>>map(last -> new TreeSet<>(named).tailSet(last, false))
+                .orElse(named);
+        return listRooms(
+                caller, endpoint, () -> NamedRooms.of(store, endpoint, later).limit(page.limit()));
+    }
+
+    private Outcome<List<MemberRoom>> listRooms(
+            AdmittedCaller caller, Endpoint endpoint, Supplier<Stream<MemberRoom>> reading) {
         if (!caller.endpoint().equals(endpoint) && !caller.isAdmin()) {
             return Outcome.refused(new Rejection.MemberNotFound(endpoint));
         }
         RevocationLookup revocations = new RevocationLookup(store);
-        return Outcome.done(
-                store.roomsOf(endpoint, page).stream().map(revocations::mark).toList());
+        return Outcome.done(reading.get().map(revocations::mark).toList());
     }
 
     /** Returns a page of the allowlist to an admin, ordered by endpoint. */
@@ -501,7 +525,7 @@ public final class ControlPlane {
     private void sendHints(RoomState before, RoomState after) {
         Set<Endpoint> receivers = new TreeSet<>(before.members().keySet());
         receivers.addAll(after.members().keySet());
-        hints.accept(receivers);
+        hints.accept(after.room().roomId(), receivers);
     }
 
     private boolean isActiveOrUnknown(Endpoint endpoint) {

@@ -30,4 +30,9 @@ public record GrantedRoom(RoomId roomId, String published, String heard) {
     public String requests() {
         return BusSubjects.requests(roomId);
     }
+
+    /** Returns whether no other room can ever have one of these subjects. That holds with a history, whose subjects have the id. */
+    boolean hasOwnSubjects() {
+        return !published.equals(heard);
+    }
 }

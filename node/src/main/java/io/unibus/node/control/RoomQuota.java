@@ -111,6 +111,10 @@ final class RoomQuota {
     /** @param unstored the rooms that count although the store may not show them yet, including {@code room} */
     private Optional<Rejection> findExcess(Room room, Origin origin, List<Room> unstored) {
         Endpoint user = room.owner();
+        if (historyLimitOf(room).isEmpty()
+                && store.countRoomsOf(user) + unstored.size() <= limits.rooms().orElse(Long.MAX_VALUE)) {
+            return Optional.empty();
+        }
         List<MemberRoom> owned = store.roomsOf(user).stream()
                 .filter(listed -> listed.role() == MemberRole.OWNER)
                 .toList();

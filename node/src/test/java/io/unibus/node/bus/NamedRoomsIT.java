@@ -12,6 +12,7 @@ import io.unibus.node.config.NodeOption;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.GrantRequest;
+import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
@@ -242,5 +243,21 @@ final class NamedRoomsIT {
             }
         }
         assertThat(disconnections).isEmpty();
+    }
+
+    @Test
+    void connectionOutlivesADeletedRoomWithHistoryAndLosesItsSubjects() throws Exception {
+        RoomPolicy kept = new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
+        RoomId id = rooms(alice).create(Optional.empty(), kept).roomId();
+        Room other = roomOf(alice);
+        String requests = "_R." + id + ".all";
+        try (RawBusClient client = RawBusClient.connect(node.bus(), alice, List.of(id, other.roomId()))) {
+            assertThat(publish(client, requests, "before")).isEmpty();
+
+            rooms(alice).delete(id);
+
+            await("the denial", () -> !publish(client, requests, "after").isEmpty());
+            assertThat(mayUse(client, other)).isTrue();
+        }
     }
 }

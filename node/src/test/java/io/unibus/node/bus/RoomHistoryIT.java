@@ -416,7 +416,9 @@ class RoomHistoryIT {
         try (BusClient client = BusClient.connect(node.bus(), bob)) {
             Subscription hints = client.subscribe(BusSubjects.hints(bob.endpoint()));
             new Rooms(node.client(alice), alice).invite(room.roomId(), bob.endpoint(), MemberRole.MEMBER);
-            assertThat(heard(hints).getData()).isEmpty();
+            Message hint = heard(hints);
+            assertThat(hint.getData()).isEmpty();
+            assertThat(hint.getHeaders().getFirst("Unibus-Changed")).isEqualTo("rooms:" + room.roomId());
         }
         assertThat(JsonObject.parse(get(alice, "/nodes"))
                         .objects("nodes")

@@ -106,7 +106,7 @@ class ControlPlaneTest {
                 mode,
                 denials,
                 auditLog(),
-                hinted::add,
+                (changed, endpoints) -> hinted.add(endpoints),
                 TestHistories.of(store),
                 UserLimits.NONE,
                 () -> RecordGate.standalone(RecordKind.KNOWN));
@@ -186,6 +186,12 @@ class ControlPlaneTest {
                         .mapToInt(GrantedRoom::permissionLength)
                         .sum())
                 .isBetween(400_000, 500_000);
+
+        int listings = store.listings();
+        BusAccess.Granted named =
+                (BusAccess.Granted) control.busAccess(MEMBER, Set.of(room, new RoomId("unknown")), Set.of());
+        assertThat(named.memberships()).extracting(GrantedRoom::roomId).containsExactly(room);
+        assertThat(store.listings()).isEqualTo(listings);
     }
 
     @Test
@@ -499,6 +505,20 @@ class ControlPlaneTest {
     }
 
     // Deletion.
+
+    @Test
+    void permissionIsObsoleteOnlyIfItsRoomIsDeletedAndItsSubjectsCannotBeTaken() {
+        store.addUser(User.active(STRANGER, new Handle("former"), UserRole.MEMBER, NOW));
+        GrantedRoom byId = new GrantedRoom(room, "_W." + room, "_L." + room);
+        Set<GrantedRoom> held = Set.of(byId, new GrantedRoom(room, "team", "team"));
+        assertThat(((BusAccess.Granted) control.busAccess(STRANGER, Set.of(room), held)).obsolete())
+                .isEmpty();
+
+        valueOf(control.deleteRoom(as(OWNER), room));
+
+        assertThat(((BusAccess.Granted) control.busAccess(STRANGER, Set.of(room), held)).obsolete())
+                .containsExactly(byId);
+    }
 
     @Test
     void deletionByAnOwnerSendsHintsToMembers() throws IOException {

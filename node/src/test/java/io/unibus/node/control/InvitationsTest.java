@@ -75,7 +75,7 @@ final class InvitationsTest {
                 BusAuth.ENFORCE,
                 new DenialCounter(clock),
                 auditLog,
-                endpoints -> {},
+                (changed, endpoints) -> {},
                 TestHistories.of(store),
                 UserLimits.NONE,
                 () -> RecordGate.standalone(RecordKind.KNOWN));

@@ -88,7 +88,7 @@ class LinkCheckTest {
                 mode,
                 new DenialCounter(() -> NOW),
                 AuditLog.ofNode(dataDir, "one", () -> NOW),
-                endpoints -> {},
+                (changed, endpoints) -> {},
                 TestHistories.of(store),
                 UserLimits.NONE,
                 () -> RecordGate.standalone(RecordKind.KNOWN));

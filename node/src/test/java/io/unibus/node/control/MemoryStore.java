@@ -38,12 +38,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link Store} in memory. A test can run code between a decision and its commit. Thread-safe. */
 public final class MemoryStore implements Store {
+    private final AtomicInteger listings = new AtomicInteger();
     private final TreeMap<Endpoint, User> users = new TreeMap<>();
     private final TreeMap<RoomId, RoomState> rooms = new TreeMap<>();
     private final TreeMap<InvitationId, RegisteredInvitation> invitations = new TreeMap<>();
@@ -398,7 +400,23 @@ public final class MemoryStore implements Store {
     }
 
     @Override
+    public long countRoomsOf(Endpoint endpoint) {
+        called();
+        synchronized (this) {
+            return rooms.values().stream()
+                    .filter(state -> state.member(endpoint).isPresent())
+                    .count();
+        }
+    }
+
+    /** Returns how often the rooms of an endpoint were listed. */
+    int listings() {
+        return listings.get();
+    }
+
+    @Override
     public List<MemberRoom> roomsOf(Endpoint endpoint) {
+        listings.incrementAndGet();
         called();
         synchronized (this) {
             return rooms.values().stream()

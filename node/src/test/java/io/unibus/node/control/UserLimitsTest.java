@@ -60,6 +60,7 @@ class UserLimitsTest {
         limitRooms(2);
         RoomId first = valueOf(create(alice, PLAIN)).roomId();
         valueOf(create(alice, PLAIN));
+        assertThat(store.listings()).as("lists below the limit").isZero();
 
         assertThat(refusal(create(alice, PLAIN)).detail()).contains("would need 3", "--user-max-rooms is 2");
         valueOf(create(bob, PLAIN));
@@ -192,7 +193,7 @@ class UserLimitsTest {
                 BusAuth.ENFORCE,
                 new DenialCounter(() -> Instant.EPOCH),
                 AuditLog.ofNode(dataDir, "one", () -> Instant.EPOCH),
-                endpoints -> {},
+                (changed, endpoints) -> {},
                 TestHistories.of(store),
                 limits,
                 () -> RecordGate.standalone(RecordKind.KNOWN));

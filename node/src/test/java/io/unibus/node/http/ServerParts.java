@@ -120,7 +120,7 @@ public final class ServerParts {
                 busAuth,
                 denials,
                 auditLog,
-                endpoints -> {},
+                (changed, endpoints) -> {},
                 TestHistories.of(store),
                 UserLimits.NONE,
                 () -> RecordGate.standalone(RecordKind.KNOWN));

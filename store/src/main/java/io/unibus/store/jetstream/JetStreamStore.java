@@ -360,6 +360,11 @@ public final class JetStreamStore implements Store {
     }
 
     @Override
+    public long countRoomsOf(Endpoint endpoint) {
+        return read(ROOMS, () -> rooms.countRoomsOf(endpoint));
+    }
+
+    @Override
     public List<Room> rooms(PageRequest<RoomId> page) {
         return read(ROOMS, () -> rooms.page(page));
     }

@@ -46,6 +46,10 @@ final class MembershipIndex {
         return rooms.subList(begin, rooms.size()).stream().limit(page.limit());
     }
 
+    int count(Endpoint endpoint) {
+        return roomsOf(endpoint).size();
+    }
+
     void clear() {
         byMember.clear();
     }

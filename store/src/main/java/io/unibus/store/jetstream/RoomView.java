@@ -204,6 +204,11 @@ final class RoomView implements EntryListener {
                 .toList();
     }
 
+    synchronized long countRoomsOf(Endpoint endpoint) {
+        undecodable.requireAllDecodable();
+        return memberships.count(endpoint);
+    }
+
     private MemberRoom memberRoom(RoomId id, Endpoint endpoint) {
         RoomState state = Objects.requireNonNull(rooms.get(id)).state();
         Room room = state.room();

@@ -227,6 +227,13 @@ public final class SqliteStore implements Store {
     }
 
     @Override
+    public long countRoomsOf(Endpoint endpoint) {
+        return readers.read(session -> session.list(
+                        "SELECT count(*) FROM members WHERE endpoint = ?", row -> row.getLong(1), endpoint.nkey())
+                .get(0));
+    }
+
+    @Override
     public List<Room> rooms(PageRequest<RoomId> page) {
         return readers.read(session -> RoomRows.page(session, page));
     }

@@ -17,6 +17,7 @@ import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.GrantRequest;
+import io.unibus.protocol.RoomHint;
 import io.unibus.protocol.RoomId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -326,7 +327,8 @@ public final class NatsLink implements BusLink {
                     id == null || id.length() > StoredFrame.MAX_ID_LENGTH ? "" : id,
                     position(headers.getLast("Nats-Sequence")),
                     time(headers.getLast("Nats-Time-Stamp")),
-                    bytes);
+                    bytes,
+                    Objects.requireNonNullElse(headers.getLast(RoomHint.HEADER), ""));
         }
 
         private static long position(@Nullable String text) {

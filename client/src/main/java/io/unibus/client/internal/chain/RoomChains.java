@@ -8,9 +8,12 @@ import io.unibus.client.RoomRolledBackException;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
 import io.unibus.client.internal.state.ChainPins;
+import io.unibus.client.internal.state.ClientState;
+import io.unibus.client.internal.state.DeletedRooms;
 import io.unibus.client.internal.state.LostRemovals;
-import io.unibus.client.internal.state.MemoryFolder;
 import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.client.internal.state.RoomOrigin;
+import io.unibus.client.internal.state.TransientRoomMemory;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.RoomId;
@@ -26,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * The verified chains of one identity's rooms. Verifies the new links that a node shows, and stores them. Thread-safe
@@ -44,15 +48,26 @@ public final class RoomChains {
     private final ControlPlane client;
     private final ChainPins pins;
     private final AwaitedChains awaited;
+    private final DeletedRooms deleted;
 
     public RoomChains(ControlPlane client, ChainPins pins) {
-        this(client, pins, new AwaitedChains(new MemoryFolder()));
+        this(client, new ClientState(pins, new TransientRoomMemory(), () -> {}));
     }
 
-    public RoomChains(ControlPlane client, ChainPins pins, AwaitedChains awaited) {
+    public RoomChains(ControlPlane client, ClientState state) {
         this.client = client;
-        this.pins = pins;
-        this.awaited = awaited;
+        this.pins = state.pins();
+        this.awaited = new AwaitedChains(state.awaited());
+        this.deleted = new DeletedRooms(state);
+    }
+
+    public DeletedRooms deleted() {
+        return deleted;
+    }
+
+    /** Drops what is only cached of the chain of a room that has ended. */
+    public void unload(RoomId room) {
+        pins.unload(room);
     }
 
     public AwaitedChains awaited() {
@@ -61,7 +76,7 @@ public final class RoomChains {
 
     /** Returns whether a room must have a chain, whatever a node says: one was verified, or an invitation string names one. */
     public boolean isKnownOrAwaited(RoomId room) {
-        return known(room).isPresent() || !awaited.of(room).isEmpty();
+        return known(room).isPresent() || !awaited.of(room).isEmpty() || deleted.hasTombstone(room);
     }
 
     /** Stores the chain of a room for which a string was used, if it is the one that the string promises. */
@@ -146,11 +161,25 @@ public final class RoomChains {
 
     private Optional<PinnedChain> read(
             RoomId room, Optional<PinnedChain> known, BiConsumer<List<RoomLink>, PinnedChain> store) {
+        if (known.isEmpty()) {
+            requireNoTombstone(room);
+        }
         Optional<PinnedChain> chain = new ChainReader(client, room, store, ChainReader.MAX_BYTES).read(known);
         if (chain.isEmpty() && ChainRoomId.hasForm(room)) {
             throw new RoomForgedException(room, "it has no chain of members, although its id was derived from one.");
         }
         return chain;
+    }
+
+    /** Refuses a room whose chain was freed, with which no chain of a node can be compared any more. */
+    private void requireNoTombstone(RoomId room) {
+        if (deleted.hasTombstone(room)) {
+            throw new ProblemException(
+                    404,
+                    "room-deleted",
+                    "You have deleted room " + room + ". If a backup has brought it back, remove its line from "
+                            + deleted.placeOf(room) + ", and check its members with `unibus room verify`.");
+        }
     }
 
     /** Returns the refusal to use an encrypted room for which {@link #refresh} has found no chain. */
@@ -229,6 +258,7 @@ public final class RoomChains {
      * nothing.
      */
     public PinnedChain readWhole(RoomId room, List<RoomLink> into) {
+        requireNoTombstone(room);
         return new ChainReader(client, room, (links, chain) -> into.addAll(links), ChainReader.MAX_BYTES)
                 .read(Optional.empty())
                 .orElseThrow(() -> new RoomForgedException(room, "it has no chain of members."));
@@ -252,9 +282,13 @@ public final class RoomChains {
         pins.saveLostRemovals(room, lost);
     }
 
-    /** Returns the first links of all verified rooms with this subject. */
-    List<LinkContent> firstLinks(Subject subject) {
-        return pins.firstLinks(subject);
+    /** Returns the origins of all verified rooms with this subject, including deleted ones. */
+    List<RoomOrigin> origins(Subject subject) {
+        List<LinkContent> stored =
+                pins.firstLinks(subject); // first, since a tombstone is written before its chain is removed
+        return Stream.concat(stored.stream().map(RoomOrigin::of), deleted.origins(subject).stream())
+                .distinct()
+                .toList();
     }
 
     /** Returns the stored links from a number on. */

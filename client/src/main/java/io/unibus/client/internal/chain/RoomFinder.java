@@ -5,15 +5,17 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.RoomForgedException;
 import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.state.PinnedChain;
+import io.unibus.client.internal.state.RoomOrigin;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.chain.ChainRoomId;
-import io.unibus.protocol.chain.LinkContent;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +34,12 @@ public final class RoomFinder {
     }
 
     public RoomId find(String name) {
+        return plainId(name)
+                .filter(id -> !client.roomsOf(self, Set.of(id)).isEmpty())
+                .orElseGet(() -> findInList(name));
+    }
+
+    private RoomId findInList(String name) {
         List<MemberRoom> listed = client.roomsOf(self);
         Optional<MemberRoom> byId = listed.stream()
                 .filter(room -> room.roomId().value().equals(name))
@@ -58,14 +66,14 @@ public final class RoomFinder {
      */
     private void requireNoOther(MemberRoom found, List<MemberRoom> listed) {
         RoomId id = found.roomId();
-        if (ChainRoomId.hasForm(id) || id.isGenerated()) { // nobody means a subject by that
+        if (isNoSubject(id)) {
             return;
         }
         Stream<RoomId> named = listed.stream()
                 .filter(room -> room.subject().value().equals(id.value()))
                 .map(MemberRoom::roomId);
         Stream<RoomId> verified =
-                chains.firstLinks(new Subject(id.value())).stream().map(LinkContent::room);
+                chains.origins(new Subject(id.value())).stream().map(RoomOrigin::room);
         Stream<RoomId> awaited = chains.awaited().roomsOf(new Subject(id.value())).stream();
         Stream.concat(Stream.concat(named, verified), awaited)
                 .filter(room -> !room.equals(id))
@@ -73,6 +81,19 @@ public final class RoomFinder {
                 .ifPresent(other -> {
                     throw new AmbiguousRoomException(id, found.subject(), other);
                 });
+    }
+
+    /** Returns the id that a name is, if nobody would mean a subject by it. */
+    private static Optional<RoomId> plainId(String name) {
+        try {
+            return Optional.of(new RoomId(name)).filter(RoomFinder::isNoSubject);
+        } catch (MalformedException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isNoSubject(RoomId id) {
+        return ChainRoomId.hasForm(id) || id.isGenerated();
     }
 
     private MemberRoom confirmed(MemberRoom listed) {
@@ -89,10 +110,10 @@ public final class RoomFinder {
         if (chain.filter(signed -> !signed.state().subject().equals(subject)).isPresent()) {
             throw new RoomForgedException(room, "its subject is " + subject + ".");
         }
-        List<LinkContent> begun = chains.firstLinks(subject);
+        List<RoomOrigin> begun = chains.origins(subject);
         if (!begun.isEmpty() && !isLatestOfOneCreator(room, begun)) {
             throw new AmbiguousRoomException(
-                    subject, room, begun.stream().map(LinkContent::room).toList());
+                    subject, room, begun.stream().map(RoomOrigin::room).toList());
         }
         return listed;
     }
@@ -101,10 +122,10 @@ public final class RoomFinder {
      * Returns whether a room is the newest of those with its subject, and all of them have the same creator. A creator
      * has several of them after setting up a new bus, for example.
      */
-    private static boolean isLatestOfOneCreator(RoomId room, List<LinkContent> begun) {
-        LinkContent latest =
-                begun.stream().max(Comparator.comparing(LinkContent::time)).orElseThrow();
+    private static boolean isLatestOfOneCreator(RoomId room, List<RoomOrigin> begun) {
+        RoomOrigin latest =
+                begun.stream().max(Comparator.comparing(RoomOrigin::time)).orElseThrow();
         return latest.room().equals(room)
-                && begun.stream().map(LinkContent::author).distinct().count() == 1;
+                && begun.stream().map(RoomOrigin::author).distinct().count() == 1;
     }
 }

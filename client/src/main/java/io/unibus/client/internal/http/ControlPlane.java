@@ -9,6 +9,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomLinks;
 import java.net.URI;
 import java.util.List;
+import java.util.Set;
 
 /** The routes of the nodes that a connected client reads. Each call waits for its answer. Thread-safe. */
 public interface ControlPlane {
@@ -21,6 +22,9 @@ public interface ControlPlane {
     List<URI> urls();
 
     List<MemberRoom> roomsOf(Endpoint member);
+
+    /** Returns the entries of a member's list that concern these rooms. */
+    List<MemberRoom> roomsOf(Endpoint member, Set<RoomId> rooms);
 
     Room room(RoomId room);
 

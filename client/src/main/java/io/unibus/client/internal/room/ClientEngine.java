@@ -25,6 +25,7 @@ import io.unibus.client.internal.send.SentIds;
 import io.unibus.client.internal.state.RoomMemory;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomHint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -102,8 +103,9 @@ public final class ClientEngine {
                 setup.outboxBytes(),
                 setup.overflow(),
                 this::failed);
-        this.directory = new RoomDirectory(
-                self, new RoomOpener(setup.signer(), setup.chains(), setup.keys(), parts), parts, setup.opensAll());
+        RoomOpener opener = new RoomOpener(setup.signer(), setup.chains(), setup.keys(), parts);
+        setup.chains().deleted().onFreed(opener::forget);
+        this.directory = new RoomDirectory(self, opener, parts, setup.opensAll());
         this.admission = new AdmissionTask(setup.admission(), runtime, this::failed);
         this.patrol = new RoomPatrol(nodes, directory, admission, parts);
     }
@@ -153,7 +155,7 @@ public final class ClientEngine {
         @Override
         public void arrived(BusMessage hint) {
             session.retryDenied();
-            directory.requestUpdate();
+            RoomHint.rooms(hint.changed()).ifPresentOrElse(directory::hinted, directory::requestUpdate);
             admission.request();
         }
 

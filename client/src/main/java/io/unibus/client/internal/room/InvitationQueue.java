@@ -6,13 +6,15 @@ import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Comparator;
-import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -20,13 +22,17 @@ import java.util.stream.Collectors;
  * requests, and the newest comes first. Thread-safe.
  */
 final class InvitationQueue {
+    private record Waiting(MemberRoom room, Consumer<MemberRoom> verification) {}
+
+    private static final Comparator<Waiting> NEWEST_FIRST = Comparator.comparing(
+            Waiting::room, Comparator.comparing(MemberRoom::joinedAt).reversed().thenComparing(MemberRoom::roomId));
+
     private final ClientRuntime runtime;
     private final SerialTask task;
 
     // Guarded by this queue.
-    private final Deque<MemberRoom> waiting = new ArrayDeque<>();
-    private Consumer<MemberRoom> verification = room -> {};
-    private Set<RoomId> skipped = Set.of();
+    private final Queue<Waiting> waiting = new PriorityQueue<>(NEWEST_FIRST);
+    private final Set<RoomId> skipped = new HashSet<>();
     private boolean isVerifying;
 
     InvitationQueue(ClientRuntime runtime, Consumer<Throwable> onFatal) {
@@ -34,14 +40,11 @@ final class InvitationQueue {
         this.task = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::verifyNext, onFatal);
     }
 
-    /** Replaces the waiting invitations by those of a new list. */
-    void replace(List<MemberRoom> rooms, Consumer<MemberRoom> verify) {
+    /** Replaces the waiting invitations that a new list covers by those that it has. */
+    void replace(Predicate<RoomId> covered, List<MemberRoom> rooms, Consumer<MemberRoom> verify) {
         synchronized (this) {
-            waiting.clear();
-            rooms.stream()
-                    .sorted(Comparator.comparing(MemberRoom::joinedAt).reversed())
-                    .forEach(waiting::add);
-            verification = verify;
+            waiting.removeIf(each -> covered.test(each.room().roomId()));
+            rooms.forEach(room -> waiting.add(new Waiting(room, verify)));
         }
         if (!rooms.isEmpty()) {
             task.request();
@@ -49,16 +52,18 @@ final class InvitationQueue {
     }
 
     /** Notes the invitations of a new list that nothing needs verified, and logs their number if there are new ones. */
-    void skip(List<MemberRoom> rooms) {
+    void skip(Predicate<RoomId> covered, List<MemberRoom> rooms) {
         Set<RoomId> ids = rooms.stream().map(MemberRoom::roomId).collect(Collectors.toSet());
         boolean hasNew;
+        int count;
         synchronized (this) {
             hasNew = !skipped.containsAll(ids);
-            skipped = ids;
+            skipped.removeIf(covered);
+            skipped.addAll(ids);
+            count = skipped.size();
         }
         if (hasNew) {
-            ClientLog.info(
-                    "invitations to encrypted rooms are waiting, {0} in all: join or leave the rooms", ids.size());
+            ClientLog.info("invitations to encrypted rooms are waiting, {0} in all: join or leave the rooms", count);
         }
     }
 
@@ -72,16 +77,14 @@ final class InvitationQueue {
     }
 
     private void verifyNext() {
-        Optional<MemberRoom> next;
-        Consumer<MemberRoom> verify;
+        Optional<Waiting> next;
         synchronized (this) {
             next = Optional.ofNullable(waiting.poll());
-            verify = verification;
             isVerifying = next.isPresent();
         }
         if (next.isPresent()) {
             task.request(); // that run ends this verification, and comes after the requests that wait now
-            verify.accept(next.get());
+            next.get().verification().accept(next.get().room());
         }
     }
 }

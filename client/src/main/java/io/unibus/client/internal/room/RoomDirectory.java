@@ -29,6 +29,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -54,6 +56,7 @@ public final class RoomDirectory {
     private final boolean opensAll;
     private final RoomTable table = new RoomTable();
     private final Set<Endpoint> inviters = new CopyOnWriteArraySet<>();
+    private final RoomListing listing;
     private final SerialTask updating;
     private final InvitationQueue unverified;
 
@@ -72,6 +75,7 @@ public final class RoomDirectory {
         this.opener = opener;
         this.client = client;
         this.opensAll = opensAll;
+        this.listing = new RoomListing(client.control(), self);
         this.updating =
                 new SerialTask(client.runtime(), ClientRuntime.Work.REQUESTS, this::tryUpdate, client.onFatal());
         this.unverified = new InvitationQueue(client.runtime(), client.onFatal());
@@ -81,7 +85,7 @@ public final class RoomDirectory {
     /** Opens the rooms that were joined before, and waits for them. */
     public void start() {
         if (opensAll) {
-            update();
+            update(listing::readAll);
             unverified.awaitEmpty(INVITATIONS_AT_START);
             boolean unused = client.runtime().await(() -> openings.get() == 0 || table.isStopped(), OPENING_LIMIT);
         }
@@ -89,7 +93,23 @@ public final class RoomDirectory {
 
     /** Schedules a comparison with the node's list. Never blocks. */
     void requestUpdate() {
+        listing.anyChanged();
         updating.request();
+    }
+
+    private void requestUpdate(List<RoomId> rooms) {
+        listing.changed(rooms);
+        updating.request();
+    }
+
+    /** Schedules a look at the rooms that a hint names. Never blocks. */
+    void hinted(List<RoomId> rooms) {
+        requestUpdate(rooms);
+        if (listing.isLong() && !rooms.isEmpty()) {
+            // The node that answers may be behind the one that has sent the hint, and no other room's hint makes up for
+            // that.
+            client.runtime().schedule(RETRY_DELAY, () -> requestUpdate(rooms));
+        }
     }
 
     public void acceptInvitationsFrom(List<Endpoint> endpoints) {
@@ -106,7 +126,7 @@ public final class RoomDirectory {
     public List<RoomInvitation> invitations() {
         if (opensAll && !table.isStopped() && !showsInvitations.getAndSet(true)) {
             try {
-                update();
+                update(listing::readAll);
                 unverified.awaitEmpty(INVITATIONS_ON_DEMAND);
             } catch (ClientException e) {
                 ClientLog.debug("cannot verify the invitations yet: {0}", e.getMessage());
@@ -155,9 +175,7 @@ public final class RoomDirectory {
         RoomId id = claim.room();
         JoinedRoom room;
         try {
-            MemberRoom listed = client.control().roomsOf(self).stream()
-                    .filter(one -> one.roomId().equals(id))
-                    .findFirst()
+            MemberRoom listed = listing.find(id)
                     .orElseThrow(() -> new ProblemException(
                             404, "room-not-found", "Room " + id + " does not exist, or you are not a member of it."));
             client.memory().join(id);
@@ -189,14 +207,15 @@ public final class RoomDirectory {
     private void released(RoomTable.Claim claim) {
         client.runtime().signal();
         if (listedMeanwhile.remove(claim.room())) {
-            requestUpdate();
+            requestUpdate(List.of(claim.room()));
         }
     }
 
     private void tryUpdate() {
         try {
-            update();
+            update(listing::readChanged);
         } catch (ClientException e) {
+            listing.anyChanged();
             if (ClientFailures.isTransient(e)) {
                 throw e;
             }
@@ -204,13 +223,15 @@ public final class RoomDirectory {
         }
     }
 
-    private void update() {
+    private void update(Supplier<RoomListing.Part> reading) {
         long time = table.time();
-        List<MemberRoom> listed = client.control().roomsOf(self);
+        RoomListing.Part part = reading.get();
+        List<MemberRoom> listed = part.entries();
         Set<RoomId> ids = listed.stream().map(MemberRoom::roomId).collect(Collectors.toSet());
-        table.remove(room -> !ids.contains(room), time).forEach(this::ended);
-        table.known().stream().filter(room -> !ids.contains(room)).forEach(this::updateOnceReleased);
-        Set<RoomId> joined = opensAll ? client.memory().joined() : Set.of();
+        Predicate<RoomId> isGone = part.covers().and(room -> !ids.contains(room));
+        table.remove(isGone, time).forEach(this::ended);
+        table.known().stream().filter(isGone).forEach(this::updateOnceReleased);
+        Set<RoomId> joined = opensAll && !listed.isEmpty() ? client.memory().joined() : Set.of();
         List<MemberRoom> invited = new ArrayList<>();
         for (MemberRoom room : listed) {
             listedMeanwhile.add(room.roomId()); // first, or the claim could end between the look and this note
@@ -233,8 +254,8 @@ public final class RoomDirectory {
         }
         Map<Boolean, List<MemberRoom>> byNeed =
                 invited.stream().collect(Collectors.partitioningBy(this::needsVerification));
-        unverified.skip(byNeed.getOrDefault(false, List.of()));
-        unverified.replace(byNeed.getOrDefault(true, List.of()), room -> verifyInvitation(room, time));
+        unverified.skip(part.covers(), byNeed.getOrDefault(false, List.of()));
+        unverified.replace(part.covers(), byNeed.getOrDefault(true, List.of()), room -> verifyInvitation(room, time));
     }
 
     /** Returns whether an invitation costs no request, or its signer matters. As an owner, this identity may have created the room. */
@@ -249,7 +270,7 @@ public final class RoomDirectory {
     private void updateOnceReleased(RoomId room) {
         listedMeanwhile.add(room);
         if (!(table.entry(room).orElse(null) instanceof RoomTable.Entry.Claimed) && listedMeanwhile.remove(room)) {
-            requestUpdate();
+            requestUpdate(List.of(room));
         }
     }
 
@@ -366,6 +387,7 @@ public final class RoomDirectory {
         } catch (StateDirectoryException e) { // as on a full disk; the other rooms must end all the same
             ClientLog.warn("the end of room {0} is not stored: {1}", id, e.getMessage());
         }
+        client.members().chains().unload(id);
         client.listener().onRoomLeft(id);
     }
 

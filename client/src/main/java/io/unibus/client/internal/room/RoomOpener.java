@@ -67,6 +67,11 @@ final class RoomOpener {
      */
     record Offer(MemberRoom listed, RoomInvitation invitation, Optional<ChainPreview> preview) {}
 
+    /** Drops the replay guards of rooms that have a tombstone, and so are never opened again. */
+    void forget(Set<RoomId> rooms) {
+        rooms.forEach(replays::remove);
+    }
+
     /** Returns whether a node lists a room as one that needs a chain, whose verification takes requests. */
     static boolean isListedWithChain(MemberRoom listed) {
         return listed.policy().encrypted() || ChainRoomId.hasForm(listed.roomId());

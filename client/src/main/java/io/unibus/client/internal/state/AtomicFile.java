@@ -34,4 +34,12 @@ record AtomicFile(Path path) {
             throw new StateDirectoryException("cannot write " + path + ": " + e, e);
         }
     }
+
+    void delete() {
+        try {
+            Files.deleteIfExists(path);
+        } catch (IOException e) {
+            throw new StateDirectoryException("cannot delete " + path + ": " + e, e);
+        }
+    }
 }

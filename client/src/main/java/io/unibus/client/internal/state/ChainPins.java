@@ -39,4 +39,10 @@ public interface ChainPins {
 
     /** Returns the stored links of a room from a number on. */
     List<RoomLink> links(RoomId room, long from);
+
+    /** Drops what is only cached of a room's chain. */
+    default void unload(RoomId room) {}
+
+    /** Removes the chain of a room and its lost removals. Only {@link DeletedRooms} may call it. */
+    void forget(RoomId room);
 }

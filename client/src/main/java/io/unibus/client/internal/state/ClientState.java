@@ -5,12 +5,18 @@ package io.unibus.client.internal.state;
  *
  * @param issued the records of the invitation strings that it has made
  * @param awaited the requirements of the strings that it has used
+ * @param deleted the documents of {@link DeletedRooms}
  * @param release frees it when the client has ended
  */
 public record ClientState(
-        ChainPins pins, RoomMemory memory, DocumentFolder issued, DocumentFolder awaited, Runnable release) {
-    /** Creates a state that keeps invitations in memory only. */
+        ChainPins pins,
+        RoomMemory memory,
+        DocumentFolder issued,
+        DocumentFolder awaited,
+        DocumentFolder deleted,
+        Runnable release) {
+    /** Creates a state that keeps invitations and tombstones in memory only. */
     public ClientState(ChainPins pins, RoomMemory memory, Runnable release) {
-        this(pins, memory, new MemoryFolder(), new MemoryFolder(), release);
+        this(pins, memory, new MemoryFolder(), new MemoryFolder(), new MemoryFolder(), release);
     }
 }

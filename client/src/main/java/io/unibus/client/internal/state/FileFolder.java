@@ -24,9 +24,16 @@ public final class FileFolder implements DocumentFolder {
     private static final String SUFFIX = ".json";
 
     private final Path folder;
+    private final String suffix;
     private final StateLocks locks;
 
+    /** Creates a folder of JSON documents. */
     public FileFolder(Path folder, StateLocks locks) {
+        this(folder, SUFFIX, locks);
+    }
+
+    public FileFolder(Path folder, String suffix, StateLocks locks) {
+        this.suffix = suffix;
         this.folder = folder;
         this.locks = locks;
     }
@@ -34,19 +41,23 @@ public final class FileFolder implements DocumentFolder {
     @Override
     public Map<String, byte[]> readAll() {
         Map<String, byte[]> all = new TreeMap<>();
-        namesIn(folder).forEach(name -> read(name).ifPresent(content -> all.put(name, content)));
+        namesIn(folder, suffix).forEach(name -> read(name).ifPresent(content -> all.put(name, content)));
         return all;
     }
 
     /** Returns the names of the documents in a folder, which need not exist. Takes no lock, and creates nothing. */
     public static List<String> namesIn(Path folder) {
+        return namesIn(folder, SUFFIX);
+    }
+
+    private static List<String> namesIn(Path folder, String suffix) {
         if (Files.notExists(folder)) {
             return List.of();
         }
         try (Stream<Path> files = Files.list(folder)) {
             return files.map(file -> file.getFileName().toString())
-                    .filter(name -> name.endsWith(SUFFIX))
-                    .map(name -> name.substring(0, name.length() - SUFFIX.length()))
+                    .filter(name -> name.endsWith(suffix))
+                    .map(name -> name.substring(0, name.length() - suffix.length()))
                     .toList();
         } catch (IOException | UncheckedIOException e) {
             throw new StateDirectoryException("cannot read " + folder + ": " + e, e);
@@ -94,6 +105,6 @@ public final class FileFolder implements DocumentFolder {
     }
 
     private Path fileOf(String name) {
-        return folder.resolve(name + SUFFIX);
+        return folder.resolve(name + suffix);
     }
 }

@@ -56,7 +56,11 @@ public final class FilePins implements ChainPins {
     }
 
     private LostRemovalsFile lostRemovalsFile(RoomId room) {
-        return new LostRemovalsFile(directory.resolve(room + ".removed"), locks);
+        return new LostRemovalsFile(lostRemovalsPath(room), locks);
+    }
+
+    private Path lostRemovalsPath(RoomId room) {
+        return directory.resolve(room + ".removed");
     }
 
     @Override
@@ -81,6 +85,19 @@ public final class FilePins implements ChainPins {
             ChainFile.firstLink(file).ifPresent(link -> firstLinks.putIfAbsent(file, link.content()));
         }
         return Optional.ofNullable(firstLinks.get(file));
+    }
+
+    @Override
+    public void unload(RoomId room) {
+        chains.remove(room);
+    }
+
+    @Override
+    public void forget(RoomId room) {
+        locks.run(path(room), () -> new AtomicFile(path(room)).delete());
+        new AtomicFile(lostRemovalsPath(room)).delete();
+        firstLinks.remove(path(room));
+        unload(room);
     }
 
     private ChainFile chainFile(RoomId room) {

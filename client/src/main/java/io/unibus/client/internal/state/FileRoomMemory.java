@@ -2,11 +2,17 @@ package io.unibus.client.internal.state;
 
 import io.unibus.client.StateDirectoryException;
 import io.unibus.protocol.RoomId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Stores the memory of rooms in the state directory: in a {@link JoinedFile}, a {@link SharedMarksFile} for each room, and
@@ -65,6 +71,27 @@ public final class FileRoomMemory implements RoomMemory {
             lock.release();
             throw e;
         }
+    }
+
+    @Override
+    public void forget(Set<RoomId> deleted) {
+        deleted.forEach(joined::remove);
+        marks.keySet().removeAll(deleted);
+        Predicate<String> isTheirs = isNamedAfter(deleted);
+        readers.keySet().removeIf(isTheirs);
+        try (Stream<Path> files = Files.list(rooms)) {
+            files.filter(file -> isTheirs.test(file.getFileName().toString()))
+                    .map(AtomicFile::new)
+                    .forEach(AtomicFile::delete);
+        } catch (IOException | UncheckedIOException e) {
+            throw new StateDirectoryException("cannot read " + rooms + ": " + e, e);
+        }
+    }
+
+    /** Returns a test for the names of the files and readers of rooms. */
+    static Predicate<String> isNamedAfter(Set<RoomId> some) {
+        Set<String> prefixes = some.stream().map(room -> room + ".").collect(Collectors.toSet());
+        return name -> prefixes.contains(name.substring(0, name.indexOf('.') + 1));
     }
 
     private SharedMarksFile marksFile(RoomId room) {

@@ -60,4 +60,11 @@ public final class MemoryPins implements ChainPins {
         List<RoomLink> all = links.getOrDefault(room, List.of());
         return List.copyOf(all.subList((int) Math.min(Math.max(0, from - 1), all.size()), all.size()));
     }
+
+    @Override
+    public synchronized void forget(RoomId room) {
+        chains.remove(room);
+        links.remove(room);
+        lostRemovals.remove(room);
+    }
 }

@@ -28,4 +28,7 @@ public interface RoomMemory {
      * @throws StateDirectoryException when another client has it open and does not close it in time
      */
     PositionStore positions(RoomId room, String name);
+
+    /** Removes all that is stored about rooms. Only {@link DeletedRooms} may call it. */
+    void forget(Set<RoomId> deleted);
 }

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Stores the memory of rooms in this process only. */
 public final class TransientRoomMemory implements RoomMemory {
@@ -75,5 +76,12 @@ public final class TransientRoomMemory implements RoomMemory {
             @Override
             public void close() {}
         };
+    }
+
+    @Override
+    public void forget(Set<RoomId> deleted) {
+        rooms.removeAll(deleted);
+        Stream.of(positions, marks, anchors)
+                .forEach(byReader -> byReader.keySet().removeIf(FileRoomMemory.isNamedAfter(deleted)));
     }
 }

@@ -17,6 +17,7 @@ import java.net.URI;
 import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -81,6 +82,14 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     public List<MemberRoom> roomsOf(Endpoint member) {
         listings.incrementAndGet();
         List<MemberRoom> listed = List.copyOf(rooms);
+        onListing.run();
+        return listed;
+    }
+
+    @Override
+    public List<MemberRoom> roomsOf(Endpoint member, Set<RoomId> named) {
+        List<MemberRoom> listed =
+                rooms.stream().filter(room -> named.contains(room.roomId())).toList();
         onListing.run();
         return listed;
     }

@@ -262,4 +262,58 @@ final class RoomDirectoryTest {
         assertThat(rooms).hasSize(2).allMatch(JoinedRoom::isClosed);
         assertThat(client.listener.events).containsExactly("left first", "left second");
     }
+
+    private void startWithManyRooms() {
+        IntStream.rangeClosed(0, RoomListing.FEW_ROOMS).forEach(i -> client.addJoined("room" + i));
+        client.start();
+    }
+
+    @Test
+    void aLongListIsNotReadForRoomsThatComeAndGo() {
+        startWithManyRooms();
+
+        RoomId id = client.addInvitation("task");
+        directory.hinted(List.of(id));
+        directory.hinted(List.of());
+        runtime.runReady();
+        JoinedRoom room = directory.join(id);
+        client.nodes.rooms.removeIf(listed -> listed.roomId().equals(id));
+        directory.hinted(List.of(id));
+        runtime.runReady();
+
+        assertThat(room.isClosed()).isTrue();
+        assertThat(client.listener.events).containsExactly("invited task", "left task");
+        assertThat(directory.rooms()).hasSize(RoomListing.FEW_ROOMS + 1);
+        assertThat(client.nodes.listings).hasValue(1);
+        hint();
+        assertThat(client.nodes.listings).as("after a hint without names").hasValue(2);
+    }
+
+    @Test
+    void aNamedRoomIsAskedForAgainSinceTheNodeMayBeBehind() {
+        startWithManyRooms();
+        directory.hinted(List.of(new RoomId("task")));
+        runtime.runReady();
+
+        client.addInvitation("task");
+        runtime.pass(Duration.ofSeconds(2));
+
+        assertThat(client.listener.events).containsExactly("invited task");
+    }
+
+    @Test
+    void aPartOfTheListLeavesOtherInvitationsWaiting() {
+        startWithManyRooms();
+        client.onVerification = () -> {
+            client.onVerification = () -> {};
+            directory.hinted(List.of(client.addInvitation("late")));
+        };
+
+        directory.hinted(IntStream.range(0, 5)
+                .mapToObj(i -> client.addInvitation("task" + i))
+                .toList());
+        runtime.runReady();
+
+        assertThat(client.listener.events).hasSize(6);
+    }
 }

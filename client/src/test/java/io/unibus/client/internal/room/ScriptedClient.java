@@ -133,6 +133,9 @@ final class ScriptedClient {
 
     private final class NoPins implements ChainPins {
         @Override
+        public void forget(RoomId room) {}
+
+        @Override
         public Optional<PinnedChain> find(RoomId room) {
             verifications.incrementAndGet();
             onVerification.run();
@@ -165,6 +168,11 @@ final class ScriptedClient {
     }
 
     private final class HookedMemory implements RoomMemory {
+        @Override
+        public void forget(Set<RoomId> deleted) {
+            memory.forget(deleted);
+        }
+
         @Override
         public Set<RoomId> joined() {
             return memory.joined();

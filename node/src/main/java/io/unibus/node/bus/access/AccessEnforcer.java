@@ -6,6 +6,7 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.GrantedRoom;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.AccessListener;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnavailableException;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,13 +74,23 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
     }
 
     /**
-     * Returns the permissions of an endpoint on the bus.
+     * Returns the permissions of an endpoint on the bus, as far as they concern some of its connections.
      *
      * @throws StoreException when they cannot be confirmed now
      */
-    BusAccess accessOf(Endpoint endpoint) {
-        return control.orElseThrow(() -> new StoreUnavailableException("the store is not open yet", null))
-                .busAccess(endpoint);
+    BusAccess accessOf(Endpoint endpoint, List<PeerConnection> connections) {
+        ControlPlane present =
+                control.orElseThrow(() -> new StoreUnavailableException("the store is not open yet", null));
+        if (!connections.stream().allMatch(PeerConnection::namesRooms)) {
+            return present.busAccess(endpoint);
+        }
+        Set<RoomId> wanted = new HashSet<>();
+        Set<GrantedRoom> held = new HashSet<>();
+        for (PeerConnection connection : connections) {
+            wanted.addAll(connection.wanted());
+            connection.granted().ifPresent(held::addAll);
+        }
+        return present.busAccess(endpoint, wanted, held);
     }
 
     @Override
@@ -136,7 +148,10 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
 
     private boolean tryCheck(Endpoint endpoint) {
         try {
-            compare(endpoint, accessOf(endpoint));
+            registry.of(endpoint).stream()
+                    .collect(Collectors.groupingBy(PeerConnection::namesRooms))
+                    .values()
+                    .forEach(alike -> compare(alike, accessOf(endpoint, alike)));
             return true;
         } catch (StoreUnusableException e) {
             if (!unreadableLogged) {
@@ -150,14 +165,16 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
         }
     }
 
-    private void compare(Endpoint endpoint, BusAccess access) {
-        for (PeerConnection connection : registry.of(endpoint)) {
+    private void compare(List<PeerConnection> connections, BusAccess access) {
+        for (PeerConnection connection : connections) {
             Set<GrantedRoom> held = connection.granted().orElse(Set.of());
             PeerConnection.Effect effect = connection.compare(access, nanoTime.getAsLong());
             if (connection.isLocal() && effect == PeerConnection.Effect.LOSS) {
                 kick(connection, LOST_PERMISSIONS);
             } else if (connection.isLocal() && effect == PeerConnection.Effect.GAIN) {
                 reloader.request(connection, held);
+            } else if (connection.isLocal() && effect == PeerConnection.Effect.OBSOLETE) {
+                reloader.requestLater();
             } else if (effect == PeerConnection.Effect.LOSS) {
                 kicks.after(REMOTE_GRACE.toMillis(), () -> kickRemote(connection));
             }

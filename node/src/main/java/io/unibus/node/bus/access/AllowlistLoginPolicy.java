@@ -15,6 +15,7 @@ import io.unibus.protocol.MalformedException;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnusableException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -210,7 +211,7 @@ public final class AllowlistLoginPolicy implements LoginPolicy, AutoCloseable {
         long deadline = login.connection().enteredAtNanos() + HOLD_LIMIT.toNanos();
         while (nanoTime.getAsLong() - deadline < 0) {
             try {
-                BusAccess access = enforcer.accessOf(login.connection().endpoint());
+                BusAccess access = enforcer.accessOf(login.connection().endpoint(), List.of(login.connection()));
                 reportHolding(false, "");
                 if (access instanceof BusAccess.Granted granted) {
                     grant(login, granted);

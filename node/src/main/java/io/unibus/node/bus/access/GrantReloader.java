@@ -1,5 +1,6 @@
 package io.unibus.node.bus.access;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.control.GrantedRoom;
 import io.unibus.node.host.DaemonWorker;
@@ -12,6 +13,9 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -43,6 +47,9 @@ final class GrantReloader implements AutoCloseable {
 
     /** The endpoints to tell after the next reload. */
     private final Set<Endpoint> waiting = new HashSet<>();
+
+    @GuardedBy("this")
+    private long begunReloads;
 
     private boolean isDue;
     private boolean isPutOff;
@@ -84,6 +91,18 @@ final class GrantReloader implements AutoCloseable {
         makeDue();
     }
 
+    /** Requests a reload for obsolete permissions, unless another one begins within some seconds. Never blocks. */
+    synchronized void requestLater() {
+        long before = begunReloads;
+        worker.after(PUT_OFF.toMillis(), () -> makeDueUnlessBegun(before));
+    }
+
+    private synchronized void makeDueUnlessBegun(long before) {
+        if (begunReloads == before) {
+            makeDue();
+        }
+    }
+
     private boolean isExcessive(PeerConnection connection, Set<GrantedRoom> held) {
         return connection.granted().orElse(Set.of()).stream()
                 .filter(room -> !held.contains(room))
@@ -121,6 +140,7 @@ final class GrantReloader implements AutoCloseable {
     private synchronized Set<Endpoint> takeWaiting() {
         Set<Endpoint> taken = Set.copyOf(waiting);
         waiting.clear();
+        begunReloads++;
         isDue = false;
         return taken;
     }
@@ -134,7 +154,10 @@ final class GrantReloader implements AutoCloseable {
         }
         long begun = nanoTime.getAsLong();
         try {
-            servers.reload(server.get()).get();
+            if (!awaitReload(server.get())) {
+                repeatLater(served, "nats-server has ended");
+                return;
+            }
             isFailing = false;
             pacer.reloaded(begun, nanoTime.getAsLong());
             onGranted.accept(served);
@@ -142,6 +165,21 @@ final class GrantReloader implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
             repeatLater(served, String.valueOf(e.getCause()));
+        }
+    }
+
+    /** Reloads a server. Returns false as soon as that has ended, long before the request would time out. */
+    private boolean awaitReload(String server) throws InterruptedException, ExecutionException {
+        Future<?> reload = servers.reload(server);
+        while (true) {
+            try {
+                reload.get(RETRY.toMillis(), TimeUnit.MILLISECONDS);
+                return true;
+            } catch (TimeoutException e) {
+                if (!ownServer.get().equals(Optional.of(server))) {
+                    return false;
+                }
+            }
         }
     }
 

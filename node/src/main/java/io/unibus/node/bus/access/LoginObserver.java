@@ -12,6 +12,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.errors.StoreException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
@@ -75,7 +76,7 @@ public final class LoginObserver implements AutoCloseable {
 
     private Optional<DenialReason> denialOfProven(ControlPlane control, ConnectionId connection, Endpoint endpoint) {
         subscriptions.follow(connection, endpoint);
-        return control.busAccess(endpoint) instanceof BusAccess.Denied denied
+        return control.busAccess(endpoint, Set.of(), Set.of()) instanceof BusAccess.Denied denied
                 ? Optional.of(denied.reason())
                 : Optional.empty();
     }

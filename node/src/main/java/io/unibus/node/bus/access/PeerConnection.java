@@ -7,9 +7,11 @@ import io.unibus.node.control.GrantedRoom;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A connection of a peer to any server of the cluster, and its permissions. Exists from the login on. Thread-safe. */
@@ -58,6 +60,8 @@ final class PeerConnection {
         NONE,
         /** The endpoint has permissions that the connection lacks. */
         GAIN,
+        /** The connection has permissions for deleted rooms, which need not be taken from it at once. */
+        OBSOLETE,
         /** The connection has permissions that the endpoint has lost. */
         LOSS
     }
@@ -89,6 +93,14 @@ final class PeerConnection {
     /** Notes rooms that it asks for, which the next {@link #compare} adds if its endpoint has them. */
     synchronized void request(Collection<RoomId> rooms) {
         selection.ifPresent(named -> named.request(rooms));
+    }
+
+    /** Returns the rooms that it holds or has asked for. */
+    synchronized List<RoomId> wanted() {
+        return Stream.concat(
+                        granted().orElse(Set.of()).stream().map(GrantedRoom::roomId),
+                        selection.stream().flatMap(RoomSelection::candidates))
+                .toList();
     }
 
     private Set<GrantedRoom> select(BusAccess.Granted access, long nowNanos) {
@@ -129,16 +141,20 @@ final class PeerConnection {
             return established && now.isEmpty() ? Effect.LOSS : Effect.NONE;
         }
         Set<GrantedRoom> present = now.orElse(Set.of());
-        if (closing || now.isEmpty() || !present.containsAll(granted)) {
+        Set<GrantedRoom> obsolete = access instanceof BusAccess.Granted rooms ? rooms.obsolete() : Set.of();
+        if (closing
+                || now.isEmpty()
+                || !granted.stream().allMatch(room -> present.contains(room) || obsolete.contains(room))) {
             closing = true;
             granted = granted.stream().filter(present::contains).collect(Collectors.toUnmodifiableSet());
             return Effect.LOSS;
         }
-        if (present.size() == granted.size()) {
+        if (present.equals(granted)) {
             return Effect.NONE;
         }
+        Effect effect = granted.containsAll(present) ? Effect.OBSOLETE : Effect.GAIN;
         granted = present;
-        return Effect.GAIN;
+        return effect;
     }
 
     /** Marks it as established: the server has admitted it. */

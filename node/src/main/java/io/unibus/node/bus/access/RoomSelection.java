@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Selects the rooms of a connection that wants only those that it names, so that invitations which its user never accepts do
@@ -33,10 +35,16 @@ final class RoomSelection {
         rooms.stream().limit(MOST_REQUESTED - requested.size()).forEach(requested::add);
     }
 
+    /** Returns the rooms that the next selection may add. */
+    Stream<RoomId> candidates() {
+        return Stream.concat(requested.stream(), unmatched.stream());
+    }
+
     /** Returns those rooms of an access that the connection holds or has requested. */
     Set<GrantedRoom> select(BusAccess.Granted access, Set<GrantedRoom> held, long nowNanos) {
-        Set<RoomId> fresh = requested;
-        requested = new HashSet<>();
+        Set<RoomId> fresh = requested.stream().filter(access::covers).collect(Collectors.toCollection(HashSet::new));
+        requested =
+                requested.stream().filter(room -> !fresh.contains(room)).collect(Collectors.toCollection(HashSet::new));
         Set<RoomId> earlier = nowNanos - unmatchedAtNanos < UNMATCHED_LIFETIME.toNanos() ? unmatched : Set.of();
         Set<GrantedRoom> selected = access.rooms(held, room -> fresh.contains(room) || earlier.contains(room));
         selected.forEach(room -> fresh.remove(room.roomId()));

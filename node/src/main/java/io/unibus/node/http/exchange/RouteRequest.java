@@ -8,6 +8,7 @@ import io.unibus.protocol.Epoch;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RemoveMemberRequest;
+import io.unibus.protocol.RoomHint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.SignedRequest;
 import io.unibus.protocol.internal.file.FileId;
@@ -20,7 +21,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A request with its path parameters, query and complete body. Values are validated when they are read. */
@@ -125,6 +129,18 @@ public final class RouteRequest {
             previous = position;
         }
         return positions;
+    }
+
+    /** Returns the ids in the parameter {@code rooms}; empty if it is missing. */
+    public Optional<Set<RoomId>> rooms() {
+        return query("rooms").map(text -> {
+            String[] ids = text.split(",", -1);
+            if (ids.length > RoomHint.MOST_ROOMS) {
+                throw new MalformedException(
+                        "room-id", "rooms is a list of 1 to " + RoomHint.MOST_ROOMS + " room ids, separated by commas");
+            }
+            return Stream.of(ids).map(RoomId::new).collect(Collectors.toSet());
+        });
     }
 
     private long number(String name, long otherwise, long least, long most, String form) {

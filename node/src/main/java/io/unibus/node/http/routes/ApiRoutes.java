@@ -39,6 +39,8 @@ import io.unibus.protocol.invitation.RegisteredInvitation;
 import io.unibus.store.Outcome;
 import io.unibus.store.RoomState;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import javax.inject.Inject;
@@ -272,15 +274,19 @@ public final class ApiRoutes {
 
     private HttpAnswer roomsOf(AdmittedCaller caller, RouteRequest request) {
         Endpoint member = request.endpoint();
+        Optional<Set<RoomId>> named = request.rooms();
+        String filter = request.query("rooms").map(ids -> "?rooms=" + ids).orElse("");
         return list(
                 request,
                 new ListSource<RoomId, MemberRoom>(
-                        OverviewRoutes.keepingUsage(request, "/members/" + member + "/rooms"),
+                        OverviewRoutes.keepingUsage(request, "/members/" + member + "/rooms" + filter),
                         RoomId::new,
                         MemberRoom::roomId,
                         overview.withUsage(request, MemberRoom::roomId, MemberRoom::writeFields),
                         ListAnswers.MOST_ENTRIES,
-                        page -> control.roomsOf(caller, member, page)));
+                        page -> named.isEmpty()
+                                ? control.roomsOf(caller, member, page)
+                                : control.roomsOf(caller, member, named.get(), page)));
     }
 
     private HttpAnswer users(AdmittedCaller caller, RouteRequest request) {

@@ -78,6 +78,6 @@ public final class OverviewRoutes {
 
     /** Returns the path of a list of rooms for the link to its next page, which keeps the parameter {@code usage}. */
     static String keepingUsage(RouteRequest request, String path) {
-        return request.query(USAGE).isEmpty() ? path : path + "?" + USAGE + "=true";
+        return request.query(USAGE).isEmpty() ? path : path + (path.contains("?") ? "&" : "?") + USAGE + "=true";
     }
 }

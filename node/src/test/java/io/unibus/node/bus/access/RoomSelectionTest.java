@@ -6,6 +6,7 @@ import io.unibus.node.control.BusAccess;
 import io.unibus.node.control.GrantedRoom;
 import io.unibus.protocol.RoomId;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -43,5 +44,17 @@ final class RoomSelectionTest {
         assertThat(selection.select(new BusAccess.Granted(many), Set.of(last), 0))
                 .contains(last, many.get(0))
                 .hasSizeLessThan(many.size());
+    }
+
+    @Test
+    void namesThatCameWhileTheStoreWasReadWaitForTheNextSelection() {
+        List<RoomId> late =
+                IntStream.range(0, 100).mapToObj(i -> new RoomId("late" + i)).toList();
+        RoomSelection selection = new RoomSelection(late);
+
+        assertThat(selection.select(new BusAccess.Granted(List.of(), Optional.of(Set.of()), Set.of()), Set.of(), 0))
+                .isEmpty();
+
+        assertThat(selection.candidates()).containsExactlyInAnyOrderElementsOf(late);
     }
 }

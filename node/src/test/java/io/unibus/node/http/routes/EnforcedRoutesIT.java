@@ -95,7 +95,7 @@ final class EnforcedRoutesIT {
                 BusAuth.OFF,
                 new DenialCounter(Clock.systemUTC()),
                 AuditLog.ofNode(dataDir, "setup", Clock.systemUTC()),
-                endpoints -> {},
+                (changed, endpoints) -> {},
                 TestHistories.of(store),
                 UserLimits.NONE,
                 () -> RecordGate.standalone(RecordKind.KNOWN));
