@@ -113,6 +113,8 @@ final class ManyHistoriesBenchmark {
         String what = count + " idle histories add to a host, ";
         add(what + "of a core", MeasureUnit.PERCENT, after.percent() - before.percent());
         add(what + "resident", MeasureUnit.MEBIBYTES, after.mebibytes() - before.mebibytes());
+        add("the idle host in all, of a core", MeasureUnit.PERCENT, after.percent());
+        add("the idle host in all, resident", MeasureUnit.MEBIBYTES, after.mebibytes());
         add("live heap", MeasureUnit.MEBIBYTES, new NodeMemory(nodes.data()).liveHeap());
     }
 
