@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Causes each {@link FaultKind} once on one cluster, under writes to the control plane and under the messages, calls and jobs
+ * Causes each {@link FaultKind} once on one cluster, under writes to the control plane and under the messages, calls, jobs and files
  * of peers. A fault lasts until all of that work has gone on in spite of it. Nothing that was acknowledged may be lost.
  *
  * <p>Long variant: {@code -Dunibus.rounds=20}. {@code -Dunibus.chaos.kinds=STOP,KILL_HOST} runs only those kinds.

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -113,10 +114,10 @@ final class LargeFilesIT {
                 .start();
         scenario.closeAfterwards(put::destroyForcibly);
         long before = storedBytes(cluster.node(3));
-        Await.until("a sixth of the file", LIMIT, () -> storedBytes(cluster.node(3)) > before + FILE_BYTES / 6);
+        advance(put, "a sixth of the file", () -> storedBytes(cluster.node(3)) > before + FILE_BYTES / 6);
         cluster.node(1).killHost();
         long atKill = storedBytes(cluster.node(3));
-        Await.until("the upload to go on", LIMIT, () -> storedBytes(cluster.node(3)) > atKill + FILE_BYTES / 12);
+        advance(put, "the upload to go on", () -> storedBytes(cluster.node(3)) > atKill + FILE_BYTES / 12);
         assertThat(put.destroyForcibly().waitFor())
                 .as("the exit code of the killed command")
                 .isEqualTo(137);
@@ -127,6 +128,19 @@ final class LargeFilesIT {
                 .isLessThan(FILE_BYTES * 11 / 10);
         succeed(file("get", "bob", cluster.node(3)));
         assertThat(Files.mismatch(scenario.directory("copy"), source)).isEqualTo(-1);
+    }
+
+    /** Lets a command run only between the checks of a condition, so that it cannot finish while this thread is late. */
+    private static void advance(Process command, String what, BooleanSupplier condition) {
+        Await.until(what, LIMIT, () -> {
+            Command.run(List.of(
+                    "sh",
+                    "-c",
+                    "kill -CONT $0 && sleep $1 && kill -STOP $0",
+                    Long.toString(command.pid()),
+                    FILE_BYTES < 1 << 30 ? "0.1" : "2"));
+            return condition.getAsBoolean();
+        });
     }
 
     private static long storedBytes(ClusterNode node) {
@@ -143,6 +157,7 @@ final class LargeFilesIT {
                 .directory(scenario.root().toFile());
         command.command().addAll(0, List.of("sh", "./" + script));
         command.environment().putAll(Map.of("UNIBUS_URL", node.url().toString(), "UNIBUS_IDENTITY", person + ".seed"));
+        command.environment().remove("UNIBUS_JAVA_OPTS"); // only the second compiler uses the instructions for AES
         return command;
     }
 

@@ -14,6 +14,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -212,6 +213,17 @@ final class EvilFilesIT {
         String id = alice.files().put(resumable()).id();
         assertThatThrownBy(() -> bob.download(id, directory, EvilFilesIT::stopEarly))
                 .isInstanceOf(CancellationException.class);
+        assertThatThrownBy(() -> bob.download(id, directory, new FileProgress() {
+                    @Override
+                    public void hashed(long done, long total) {
+                        Thread.currentThread().interrupt();
+                    }
+
+                    @Override
+                    public void moved(long done, long total) {}
+                }))
+                .hasCauseInstanceOf(ClosedByInterruptException.class);
+        assertThat(Thread.interrupted()).isTrue();
         assertThat(directory.resolve("large")).doesNotExist();
         assertThat(bob.download(id, directory)).hasBinaryContent(content);
         assertThat(directory.toFile().list()).containsExactly("large");

@@ -122,7 +122,7 @@ final class JobsIT {
         });
 
         assertFails(room.jobs().submit("fail", "own"), "no-paper", "the tray is empty");
-        assertFails(room.jobs().submit("fail", "large"), CallException.TOO_LARGE, "a place to fetch it from");
+        assertFails(room.jobs().submit("fail", "large"), CallException.TOO_LARGE, "store it as a file");
         assertFails(room.jobs().submit("fail", "other"), CallException.FAILED, "IllegalStateException");
         assertThat(handlerFailures).singleElement().isInstanceOf(IllegalStateException.class);
         assertThat(room.jobs().list()).extracting(JobInfo::state).containsOnly(JobInfo.State.FAILED);

@@ -50,7 +50,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class SendCommand extends PeerCommand {
     private static final String TOO_LONG =
-            "a message has at most " + FrameMessage.MAX_BYTES + " bytes: send it in parts, or a place to fetch it from";
+            "a message has at most " + FrameMessage.MAX_BYTES + " bytes: send it in parts, or with `unibus file put`";
 
     @Parameters(index = "0", paramLabel = "ROOM", description = "The room's subject, or its id.")
     @SuppressWarnings("NullAway.Init") // set by picocli

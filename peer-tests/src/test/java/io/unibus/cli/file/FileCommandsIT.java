@@ -41,8 +41,7 @@ final class FileCommandsIT {
                 .contains("is not replaced");
         assertThat(scene.start("alice", "file get team a.txt -o -").getInputStream())
                 .hasContent("text");
-        assertThat(scene.start("alice", "listen team --from beginning --count 1")
-                        .getInputStream())
+        assertThat(scene.start("alice", "listen team --from all --count 1").getInputStream())
                 .hasContent("Bob: (file a.txt, 4 bytes, id " + id + ")\n");
         assertThat(scene.run("alice", "file delete team a.txt").exitCode()).isZero();
         assertThat(scene.run("bob", "file get team " + id).err()).contains("file-not-found");

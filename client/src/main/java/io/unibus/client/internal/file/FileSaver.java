@@ -51,7 +51,7 @@ final class FileSaver {
                 Files.move(part, path, StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (IOException | ProblemException e) {
-            if (!ClientFailures.isTransient(e)) {
+            if (!ClientFailures.isTransient(e) && !Thread.currentThread().isInterrupted()) {
                 Files.deleteIfExists(part);
             }
             throw e;

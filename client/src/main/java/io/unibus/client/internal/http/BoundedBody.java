@@ -1,11 +1,11 @@
 package io.unibus.client.internal.http;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,18 +27,20 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
     private final Duration limit;
     private final long begunAt = System.nanoTime();
-    private final ByteArrayOutputStream received = new ByteArrayOutputStream();
+    private ByteBuffer received;
     private volatile Flow.@Nullable Subscription subscription;
     private CompletableFuture<Boolean> progress = new CompletableFuture<>();
     private int sizeAtProgress;
 
-    private BoundedBody(Duration limit) {
+    private BoundedBody(Duration limit, long announced) {
+        this.received = ByteBuffer.allocate((int) Math.max(0, Math.min(announced, MAX_BYTES / 8)));
         this.limit = limit;
     }
 
     /** @param limit the time without progress after which the body fails with an {@link HttpTimeoutException} */
     public static HttpResponse.BodyHandler<byte[]> handler(Duration limit) {
-        return response -> new BoundedBody(limit);
+        return response -> new BoundedBody(
+                limit, response.headers().firstValueAsLong("Content-Length").orElse(0));
     }
 
     @Override
@@ -57,23 +59,25 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
     public void onNext(List<ByteBuffer> buffers) {
         SlowDownloads.partArrived(Duration.ofNanos(System.nanoTime() - begunAt));
         for (ByteBuffer buffer : buffers) {
-            if (received.size() + buffer.remaining() > MAX_BYTES) {
+            if (received.position() + buffer.remaining() > MAX_BYTES) {
                 closeConnection();
                 body.completeExceptionally(new IOException("the answer is longer than " + MAX_BYTES + " bytes"));
                 return;
             }
-            byte[] bytes = new byte[buffer.remaining()];
-            buffer.get(bytes);
-            received.writeBytes(bytes);
+            if (buffer.remaining() > received.remaining()) {
+                received = ByteBuffer.allocate(Math.min(MAX_BYTES, 2 * received.position() + buffer.remaining()))
+                        .put(received.flip());
+            }
+            received.put(buffer);
         }
-        if (received.size() - sizeAtProgress >= PROGRESS_BYTES) {
+        if (received.position() - sizeAtProgress >= PROGRESS_BYTES) {
             restartTimer();
         }
     }
 
     private void restartTimer() {
         progress.complete(true);
-        sizeAtProgress = received.size();
+        sizeAtProgress = received.position();
         progress = new CompletableFuture<Boolean>().completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS);
         var unused = progress.thenAccept(isInTime -> {
             if (!isInTime && body.completeExceptionally(new HttpTimeoutException("no whole body in time"))) {
@@ -98,6 +102,7 @@ public final class BoundedBody implements HttpResponse.BodySubscriber<byte[]> {
     @Override
     public void onComplete() {
         progress.complete(true);
-        body.complete(received.toByteArray());
+        body.complete(
+                received.hasRemaining() ? Arrays.copyOf(received.array(), received.position()) : received.array());
     }
 }

@@ -1,13 +1,12 @@
 package io.unibus.node.http.transport;
 
-import io.undertow.connector.PooledByteBuffer;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;
 import io.unibus.node.http.exchange.Problem;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +28,19 @@ public final class BodyReader {
     /** The time limit begins anew after this many bytes, so a slow network passes, and a mere trickle does not. */
     private static final int PROGRESS_BYTES = 128 * 1024;
 
+    /** One for each I/O thread. With the small buffers of connections, a chunk of a file would take 64 reads. */
+    private static final ThreadLocal<ByteBuffer> BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(128 * 1024));
+
     private final HttpServerExchange exchange;
     private final HttpLimits limits;
     private final BodyBudget budget;
     private final InetAddress client;
     private final Consumer<byte[]> success;
     private final Consumer<Problem> failure;
-    private ByteArrayOutputStream body = new ByteArrayOutputStream();
-    private long held;
-    private long heldAtProgress;
+    private byte[] body = new byte[0];
+    private int held;
+    private int heldAtProgress;
     private XnioExecutor.@Nullable Key deadline;
     private boolean finished;
 
@@ -133,9 +136,8 @@ public final class BodyReader {
 
     /** Reads the available bytes. Returns the action to take; null while the body is incomplete. */
     private @Nullable Runnable readAvailable(StreamSourceChannel channel) {
-        try (PooledByteBuffer pooled =
-                exchange.getConnection().getByteBufferPool().allocate()) {
-            ByteBuffer buffer = pooled.getBuffer();
+        ByteBuffer buffer = BUFFER.get();
+        try {
             while (true) {
                 buffer.clear();
                 int count = channel.read(buffer);
@@ -143,24 +145,30 @@ public final class BodyReader {
                     return null;
                 }
                 if (count < 0) {
-                    byte[] whole = body.toByteArray();
-                    body = new ByteArrayOutputStream(0); // frees the bytes, since the exchange keeps this reader
+                    byte[] whole = body.length == held ? body : Arrays.copyOf(body, held);
+                    body = new byte[0]; // frees the bytes, since the exchange keeps this reader
                     return () -> success.accept(whole);
                 }
-                if (body.size() + count > MAX_BODY_BYTES) {
+                if (held + count > MAX_BODY_BYTES) {
                     return () -> failure.accept(BODY_TOO_LARGE);
                 }
                 if (!budget.hold(client, count)) {
                     return () -> failure.accept(NO_MEMORY);
                 }
-                held += count;
-                buffer.flip();
-                byte[] bytes = new byte[count];
-                buffer.get(bytes);
-                body.write(bytes, 0, count);
+                append(buffer.flip());
             }
         } catch (IOException e) {
             return () -> failure.accept(BROKEN); // counted by the metrics only, since the connection is closed
         }
+    }
+
+    private void append(ByteBuffer bytes) {
+        int length = held + bytes.remaining();
+        if (length > body.length) {
+            long announced = exchange.getRequestContentLength();
+            body = Arrays.copyOf(body, (int) Math.min(2L * length, announced < length ? MAX_BODY_BYTES : announced));
+        }
+        bytes.get(body, held, length - held);
+        held = length;
     }
 }
