@@ -2417,17 +2417,7 @@ components:
         messages: { type: integer, format: int64, minimum: 0 }
         bytes: { type: integer, format: int64, minimum: 0, description: Of one replica of each. }
         max_bytes: { type: integer, format: int64, minimum: 0 }
-        shared:
-          type: object
-          x-api-level: 3
-          description: The histories that share streams, if there are such streams. The other fields include them.
-          additionalProperties: false
-          required: [count, streams, bytes, max_bytes]
-          properties:
-            count: { type: integer, minimum: 0 }
-            streams: { type: integer, minimum: 1 }
-            bytes: { type: integer, format: int64, minimum: 0 }
-            max_bytes: { type: integer, format: int64, minimum: 0, description: Their budget. }
+        shared: { $ref: "#/components/schemas/StatusSharedHistories", x-api-level: 3 }
         not_whole:
           type: array
           description: The worst 10. A shared stream is listed once, with its name `SHARED_<number>` as the room.
@@ -2502,6 +2492,16 @@ components:
         replicas:
           type: array
           items: { $ref: "#/components/schemas/BucketReplica" }
+    StatusSharedHistories:
+      type: object
+      description: The histories that share streams, if there are such streams. The sums of all histories include them.
+      additionalProperties: false
+      required: [count, streams, bytes, max_bytes]
+      properties:
+        count: { type: integer, minimum: 0 }
+        streams: { type: integer, minimum: 1 }
+        bytes: { type: integer, format: int64, minimum: 0 }
+        max_bytes: { type: integer, format: int64, minimum: 0, description: Their budget. }
     StatusHistory:
       type: object
       additionalProperties: false

@@ -65,6 +65,7 @@ final class StoreModule {
                 store,
                 new HistorySettings(
                         config.historyLimits(),
+                        config.userLimits().historyBytes(),
                         () -> cluster.map(ClusterKeeper::replicas).orElse(1),
                         () -> config.cluster().isEmpty()
                                 || cluster.orElseThrow().isLeading(),

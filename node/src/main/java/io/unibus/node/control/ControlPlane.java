@@ -102,7 +102,7 @@ public final class ControlPlane {
             UserLimits limits,
             Supplier<RecordGate> recordGate) {
         this.queueGate = new QueueGate(store, recordGate);
-        this.roomQuota = new RoomQuota(limits, store, mode, histories::budgetedBytes);
+        this.roomQuota = new RoomQuota(limits, store, mode, histories);
         this.changeQuota = new ChangeQuota(limits.changes(), store, nanoTime);
         this.hints = hints;
         this.histories = histories;
@@ -172,8 +172,9 @@ public final class ControlPlane {
                                         () -> NewRoom.decide(request, id, caller.endpoint(), now())
                                                 .flatMap(created -> links.create(created, request.link())))
                                 .flatMap(queueGate::admit)
-                                .flatMap(created -> roomQuota.createWithin(
-                                        caller, created.room(), () -> commitCreation(caller, created))))
+                                .map(histories::place)
+                                .flatMap(created ->
+                                        roomQuota.createWithin(caller, created, () -> commitCreation(caller, created))))
                 .map(created -> {
                     histories.created(created);
                     hints.accept(id, created.members().keySet());

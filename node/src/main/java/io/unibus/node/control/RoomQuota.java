@@ -3,25 +3,24 @@ package io.unibus.node.control;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.config.UserLimits;
+import io.unibus.node.history.RoomHistories;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
-import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
-import io.unibus.protocol.RoomPolicy;
+import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.RoomChange;
-import io.unibus.store.RoomState;
+import io.unibus.store.RoomPayer;
 import io.unibus.store.Store;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Limits the number of each user's rooms, and the size of their histories. Rooms that are created on several nodes at
@@ -35,43 +34,41 @@ final class RoomQuota {
     private final UserLimits limits;
     private final Store store;
     private final BusAuth mode;
-    private final ToLongFunction<RoomPolicy> historyBytes;
+    private final RoomHistories histories;
 
     /** The rooms whose creation has begun and not ended. Guarded by itself. */
-    private final List<Room> creating = new ArrayList<>();
+    private final List<NewRoom> creating = new ArrayList<>();
 
-    private enum Origin {
-        CREATED,
-        INHERITED
-    }
-
-    /** @param historyBytes returns the size that the history of a room counts as */
-    RoomQuota(UserLimits limits, Store store, BusAuth mode, ToLongFunction<RoomPolicy> historyBytes) {
+    RoomQuota(UserLimits limits, Store store, BusAuth mode, RoomHistories histories) {
         this.limits = limits;
         this.store = store;
         this.mode = mode;
-        this.historyBytes = historyBytes;
+        this.histories = histories;
     }
 
     /** Runs the creation of a room if it fits into its creator's limits, together with creations that began earlier. */
-    <T> Outcome<T> createWithin(AdmittedCaller caller, Room room, Supplier<Outcome<T>> creation) {
+    <T> Outcome<T> createWithin(AdmittedCaller caller, NewRoom created, Supplier<Outcome<T>> creation) {
+        Room room = created.room();
         if (!appliesTo(caller, room)) {
             return creation.get();
         }
-        List<Room> unstored;
+        Map<RoomId, Long> unstored;
         synchronized (creating) {
-            creating.add(room);
+            creating.add(created);
             unstored = creating.stream()
-                    .filter(other -> other.owner().equals(room.owner()))
-                    .toList();
+                    .filter(other -> other.room().owner().equals(room.owner()))
+                    .collect(Collectors.toMap(
+                            other -> other.room().roomId(),
+                            other -> histories.userBytes(other.room(), other.shard()),
+                            Math::max));
         }
         try {
-            return findExcess(room, Origin.CREATED, unstored)
+            return findExcess(room, new RoomPayer(room.owner(), false), unstored)
                     .map(Outcome::<T>refused)
                     .orElseGet(creation);
         } finally {
             synchronized (creating) {
-                creating.remove(room);
+                creating.remove(created);
             }
         }
     }
@@ -86,10 +83,15 @@ final class RoomQuota {
         if (room.owner().equals(former) || !appliesTo(caller, room) || isAdminOrRevoked(former)) {
             return Outcome.done(change);
         }
-        Optional<Rejection> excess =
-                mode == BusAuth.ENFORCE && store.findUser(room.owner()).isEmpty()
-                        ? Optional.of(new Rejection.SuccessorUnknown(room.owner())) // anybody can invent endpoints
-                        : findExcess(room, Origin.INHERITED, List.of(room));
+        Optional<Rejection> excess = mode == BusAuth.ENFORCE
+                        && store.findUser(room.owner()).isEmpty()
+                ? Optional.of(new Rejection.SuccessorUnknown(room.owner())) // anybody can invent endpoints
+                : findExcess(
+                        room,
+                        new RoomPayer(room.owner(), true),
+                        Map.of(
+                                room.roomId(),
+                                histories.userBytes(room, change.before().shard())));
         return excess.map(Outcome::<RoomChange>refused).orElseGet(() -> Outcome.done(change));
     }
 
@@ -108,51 +110,34 @@ final class RoomQuota {
                 .isPresent();
     }
 
-    /** @param unstored the rooms that count although the store may not show them yet, including {@code room} */
-    private Optional<Rejection> findExcess(Room room, Origin origin, List<Room> unstored) {
-        Endpoint user = room.owner();
-        if (historyLimitOf(room).isEmpty()
-                && store.countRoomsOf(user) + unstored.size() <= limits.rooms().orElse(Long.MAX_VALUE)) {
+    /** @param unstored the sizes of the rooms that count although the store may not show them yet, including {@code room} */
+    private Optional<Rejection> findExcess(Room room, RoomPayer payer, Map<RoomId, Long> unstored) {
+        Optional<Endpoint> successor = Optional.of(payer.user()).filter(user -> payer.isHeir());
+        long mostRooms = limits.rooms().orElse(Long.MAX_VALUE);
+        // All memberships together are usually below the limit, which needs no reading of each room.
+        if (store.countRoomsOf(payer.user()) + unstored.size() > mostRooms) {
+            long rooms = unstored.size()
+                    + store.roomsOf(payer.user()).stream()
+                            .filter(listed ->
+                                    listed.role() == MemberRole.OWNER && !unstored.containsKey(listed.roomId()))
+                            .filter(listed -> store.findRoom(listed.roomId())
+                                    .map(RoomPayer::of)
+                                    .equals(Optional.of(payer)))
+                            .count();
+            if (rooms > mostRooms) {
+                return Optional.of(
+                        new Rejection.UserLimit(NodeOption.USER_MAX_ROOMS.flag(), mostRooms, rooms, successor));
+            }
+        }
+        OptionalLong mostBytes = historyLimitOf(room);
+        if (mostBytes.isEmpty()) {
             return Optional.empty();
         }
-        List<MemberRoom> owned = store.roomsOf(user).stream()
-                .filter(listed -> listed.role() == MemberRole.OWNER)
-                .toList();
-        if (compare(room, origin, policies(owned, unstored)).isEmpty()) {
-            return Optional.empty(); // the usual case, which needs no reading of each room
-        }
-        List<MemberRoom> counted =
-                owned.stream().filter(listed -> counts(listed, user, origin)).toList();
-        return compare(room, origin, policies(counted, unstored));
-    }
-
-    private boolean counts(MemberRoom listed, Endpoint user, Origin origin) {
-        return store.findRoom(listed.roomId())
-                .map(RoomState::room)
-                .filter(room -> room.owner().equals(user))
-                .filter(room -> room.createdAt().equals(listed.joinedAt()) == (origin == Origin.CREATED))
-                .isPresent();
-    }
-
-    private static Map<RoomId, RoomPolicy> policies(List<MemberRoom> stored, List<Room> unstored) {
-        Map<RoomId, RoomPolicy> policies = new HashMap<>();
-        unstored.forEach(room -> policies.put(room.roomId(), room.policy()));
-        stored.forEach(room -> policies.put(room.roomId(), room.policy()));
-        return policies;
-    }
-
-    private Optional<Rejection> compare(Room room, Origin origin, Map<RoomId, RoomPolicy> rooms) {
-        Optional<Endpoint> successor = origin == Origin.INHERITED ? Optional.of(room.owner()) : Optional.empty();
-        long mostRooms = limits.rooms().orElse(Long.MAX_VALUE);
-        if (rooms.size() > mostRooms) {
-            return Optional.of(
-                    new Rejection.UserLimit(NodeOption.USER_MAX_ROOMS.flag(), mostRooms, rooms.size(), successor));
-        }
-        long mostBytes = historyLimitOf(room).orElse(Long.MAX_VALUE);
-        long bytes = rooms.values().stream().mapToLong(historyBytes).sum();
-        return bytes > mostBytes
-                ? Optional.of(
-                        new Rejection.UserLimit(NodeOption.USER_MAX_HISTORY_BYTES.flag(), mostBytes, bytes, successor))
+        long bytes = histories.userBytes(payer, unstored.keySet())
+                + unstored.values().stream().mapToLong(Long::longValue).sum();
+        return bytes > mostBytes.getAsLong()
+                ? Optional.of(new Rejection.UserLimit(
+                        NodeOption.USER_MAX_HISTORY_BYTES.flag(), mostBytes.getAsLong(), bytes, successor))
                 : Optional.empty();
     }
 }

@@ -1,9 +1,12 @@
 package io.unibus.node.history;
 
+import io.nats.client.api.Replica;
+import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotHistory;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -11,8 +14,24 @@ import java.util.Optional;
  * or refuse.
  */
 interface HistoryCopies {
+    /**
+     * The state of a stream, as its leader reports it.
+     *
+     * @param createdAt the position that its first message had, or will have
+     * @param behind the replicas that are online and lack messages
+     */
+    record State(HistoryRange range, long createdAt, List<Replica> behind) {
+        boolean isEmpty() {
+            return range.first() > range.last();
+        }
+
+        boolean wasNeverWritten() {
+            return range.last() < createdAt;
+        }
+    }
+
     /** Returns the state of a history; empty if the bus has none. */
-    Optional<TransferStreams.State> state(RoomId room);
+    Optional<State> state(RoomId room);
 
     /** Returns the messages of a room up to a position. They end early if the room is deleted meanwhile. */
     HistorySource.Messages messages(RoomId room, long last);

@@ -196,11 +196,11 @@ public final class HistoryImport {
     }
 
     private Verdict judge(SnapshotHistory history, HistorySource.Messages messages) {
-        Optional<TransferStreams.State> found = copiesOf(history.room()).state(history.room());
+        Optional<HistoryCopies.State> found = copiesOf(history.room()).state(history.room());
         if (found.isEmpty()) {
             return Verdict.LACKING;
         }
-        TransferStreams.State stream = found.get();
+        HistoryCopies.State stream = found.get();
         long last = stream.range().last();
         Verified earlier = verified.get(history.room());
         if (earlier != null && earlier.last() == last) {
@@ -238,7 +238,7 @@ public final class HistoryImport {
         List<SnapshotHistory> written = new ArrayList<>();
         forEach(source, histories, ProgressListener.Step.WRITE_HISTORIES, (history, messages) -> {
             verified.remove(history.room());
-            Optional<TransferStreams.State> stream = copiesOf(history.room()).state(history.room());
+            Optional<HistoryCopies.State> stream = copiesOf(history.room()).state(history.room());
             if (stream.filter(state -> !state.wasNeverWritten() && state.range().last() >= history.last())
                     .isPresent()) {
                 return;

@@ -5,6 +5,7 @@ import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.node.history.shared.SharedUsage;
 import io.unibus.node.history.shared.SpaceLevel;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.store.ChangePosition;
 import io.unibus.store.NewRoom;
@@ -15,7 +16,6 @@ import io.unibus.store.Store;
 import io.unibus.store.StoreChange;
 import io.unibus.store.errors.StoreException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -35,14 +35,17 @@ final class HistoryPlacement implements AutoCloseable {
 
     private final Store store;
     private final HistoryBudget budget;
+    private final UserHistories users;
     private final SharedHistories shared;
     private final HistorySettings settings;
     private final DaemonWorker worker = new DaemonWorker("history-placement");
     private final AtomicBoolean isCheckDue = new AtomicBoolean();
 
-    HistoryPlacement(Store store, HistoryBudget budget, SharedHistories shared, HistorySettings settings) {
+    HistoryPlacement(
+            Store store, HistoryBudget budget, UserHistories users, SharedHistories shared, HistorySettings settings) {
         this.store = store;
         this.budget = budget;
+        this.users = users;
         this.shared = shared;
         this.settings = settings;
     }
@@ -85,19 +88,30 @@ final class HistoryPlacement implements AutoCloseable {
      * @param limit the longest wait for other creations
      */
     Outcome<RoomState> create(NewRoom room, Duration limit, Function<NewRoom, Outcome<RoomState>> creation) {
-        RoomPolicy policy = room.room().policy();
-        return budget.inTurn(
-                        limit,
-                        () -> isShared(policy)
-                                ? Optional.<Outcome<RoomState>>empty()
-                                : Optional.of(budget.createWithin(policy, limit, () -> creation.apply(room))))
-                .orElseGet(() -> createShared(room, creation));
+        Function<NewRoom, Outcome<RoomState>> withinBudget =
+                placed -> placed.shard().isPresent()
+                        ? createShared(placed, creation)
+                        : budget.createWithin(placed.room().policy(), limit, () -> creation.apply(placed));
+        // Another creation may have taken the last stream since the room was placed.
+        return room.shard().isPresent()
+                ? withinBudget.apply(room)
+                : budget.inTurn(limit, () -> withinBudget.apply(place(room)));
     }
 
-    private boolean isShared(RoomPolicy policy) {
+    /** Returns a new room with its shard, if its history is to be shared. */
+    NewRoom place(NewRoom room) {
+        return isShared(room.room())
+                ? room.inShard(SharedHistories.shardFor(room.room().roomId()))
+                : room;
+    }
+
+    private boolean isShared(Room room) {
+        RoomPolicy policy = room.policy();
         return !policy.isQueue()
-                && policy.history().orElseThrow().maxBytes() <= LARGEST_SHARED
-                && !budget.hasSpareStream(policy, settings.limits().ownStreams())
+                && policy.history()
+                        .filter(history -> history.maxBytes() <= LARGEST_SHARED)
+                        .isPresent()
+                && !(budget.hasSpareStream(policy, settings.limits().ownStreams()) && users.hasSpareStream(room))
                 // After the first shared room, a node that is absent or behind is no reason to wait.
                 && (settings.gate().get().mayWrite(RecordKind.SHARED_HISTORIES) || store.hasSharedHistories());
     }
@@ -107,8 +121,7 @@ final class HistoryPlacement implements AutoCloseable {
         SharedUsage usage = shared.usage();
         return usage.level().isAtLeast(SpaceLevel.NO_NEW_ROOMS)
                 ? Outcome.refused(new Rejection.SharedHistoriesFull(usage.bytes(), usage.maxBytes()))
-                : creation.apply(
-                        room.inShard(SharedHistories.shardFor(room.room().roomId())));
+                : creation.apply(room);
     }
 
     @Override

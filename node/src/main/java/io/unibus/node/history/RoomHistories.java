@@ -14,14 +14,17 @@ import io.unibus.node.history.stream.JetStreamHistory;
 import io.unibus.node.history.stream.RecordVisibility;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
-import io.unibus.protocol.RoomPolicy;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
+import io.unibus.store.RoomPayer;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -44,6 +47,7 @@ public final class RoomHistories implements AutoCloseable {
 
     private final Store store;
     private final HistoryBudget budget;
+    private final UserHistories users;
     private final HistoryKeeper keeper;
     private final SharedHistories shared;
     private final HistoryPlacement placement;
@@ -66,15 +70,17 @@ public final class RoomHistories implements AutoCloseable {
                 store,
                 settings.replicas(),
                 () -> Math.min(limits.ownBytes(), Math.max(0, disk.getAsLong() - sharedDiskBytes())));
+        this.users = new UserHistories(store, budget, settings.userBytes());
         this.shared = new SharedHistories(
                 store,
                 bus,
                 settings.replicas(),
                 () -> Math.min(
                         limits.sharedBytes(), Math.max(0, disk.getAsLong() - budget.used()) / SHARED_DISK_FACTOR),
+                users::exhausted,
                 nanoTime,
                 clock);
-        this.placement = new HistoryPlacement(store, budget, shared, settings);
+        this.placement = new HistoryPlacement(store, budget, users, shared, settings);
         this.keeper = new HistoryKeeper(
                 store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate);
         this.reader = new HistoryReader(streams, nanoTime, opTimeout.dividedBy(READING_DIVISOR));
@@ -121,9 +127,19 @@ public final class RoomHistories implements AutoCloseable {
         return budget.used() + sharedDiskBytes();
     }
 
-    /** Returns how much of its owner's limit a room with this policy takes; zero without a history. */
-    public long budgetedBytes(RoomPolicy policy) {
-        return budget.size(policy);
+    /** Returns a new room with its shard, if its history is to be shared. */
+    public NewRoom place(NewRoom room) {
+        return placement.place(room);
+    }
+
+    /** Returns how much of its owner's limit a room takes; zero without a history. An empty shared one needs a byte. */
+    public long userBytes(Room room, OptionalInt shard) {
+        return shard.isPresent() ? Math.max(1, shared.sizeOf(room.roomId()).bytes()) : budget.size(room.policy());
+    }
+
+    /** Returns how much of a user's limit its histories take, without the own streams of some rooms. */
+    public long userBytes(RoomPayer payer, Set<RoomId> leftOut) {
+        return users.reserved(payer, leftOut) + shared.bytesOf(payer);
     }
 
     /** Returns the disk space that keeps the shards below their first warning, so that no reservation stops their writes. */

@@ -1,5 +1,6 @@
 package io.unibus.node.history;
 
+import io.unibus.client.job.JobInfo.State;
 import io.unibus.node.history.shared.HistoryExtent;
 import io.unibus.node.history.shared.ShardStreams;
 import io.unibus.node.history.shared.SharedReader;
@@ -122,9 +123,9 @@ final class SharedCopies implements HistoryCopies {
 
     /** {@inheritDoc} The part that an interrupted import has left counts as never written. */
     @Override
-    public Optional<TransferStreams.State> state(RoomId room) {
+    public Optional<State> state(RoomId room) {
         return TransferStreams.copying(room, () -> extent(room))
-                .map(extent -> new TransferStreams.State(
+                .map(extent -> new State(
                         extent.head().isUnfinished() ? HistoryRange.EMPTY : extent.range(),
                         extent.head().start(),
                         List.of()));

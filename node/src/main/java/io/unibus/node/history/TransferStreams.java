@@ -6,6 +6,7 @@ import io.nats.client.api.ClusterInfo;
 import io.nats.client.api.Replica;
 import io.nats.client.api.StreamInfo;
 import io.nats.client.api.StreamState;
+import io.unibus.client.job.JobInfo.State;
 import io.unibus.node.history.queue.QueueFrames;
 import io.unibus.node.history.stream.HistoryMessages;
 import io.unibus.node.history.stream.HistoryMissingException;
@@ -64,22 +65,6 @@ final class TransferStreams implements HistoryCopies {
         this.account = account;
         this.streams = new JetStreamHistory(account, () -> subjects, System::nanoTime);
         this.reader = new HistoryReader(streams, System::nanoTime, patience);
-    }
-
-    /**
-     * The state of a stream, as its leader reports it.
-     *
-     * @param createdAt the position that its first message had, or will have
-     * @param behind the replicas that are online and lack messages
-     */
-    record State(HistoryRange range, long createdAt, List<Replica> behind) {
-        boolean isEmpty() {
-            return range.first() > range.last();
-        }
-
-        boolean wasNeverWritten() {
-            return range.last() < createdAt;
-        }
     }
 
     Set<String> names() {

@@ -15,6 +15,7 @@ import io.unibus.protocol.Epoch;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.InviteRequest;
+import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RemoveMemberRequest;
 import io.unibus.protocol.Room;
@@ -23,6 +24,7 @@ import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
+import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import java.nio.file.Path;
@@ -32,7 +34,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,17 +94,20 @@ class UserLimitsTest {
 
     @Test
     void creationThatIsNotStoredYetCounts() {
-        RoomQuota quota = new RoomQuota(new UserLimits(OptionalLong.of(1), ANY, ANY), store, BusAuth.OFF, policy -> 0);
+        RoomQuota quota = new RoomQuota(
+                new UserLimits(OptionalLong.of(1), ANY, ANY), store, BusAuth.OFF, TestHistories.of(store));
         limit(UserLimits.NONE);
         Room first = valueOf(create(alice, PLAIN));
         Room second = valueOf(create(alice, PLAIN));
         List.of(first, second).forEach(room -> valueOf(control.deleteRoom(as(alice), room.roomId())));
 
         Outcome<Room> overlapping = quota.createWithin(
-                as(alice), first, () -> quota.createWithin(as(alice), second, () -> Outcome.done(second)));
+                as(alice),
+                unstored(first),
+                () -> quota.createWithin(as(alice), unstored(second), () -> Outcome.done(second)));
 
         assertThat(refusal(overlapping).code()).isEqualTo("user-limit");
-        valueOf(quota.createWithin(as(alice), second, () -> Outcome.done(second)));
+        valueOf(quota.createWithin(as(alice), unstored(second), () -> Outcome.done(second)));
     }
 
     @Test
@@ -242,5 +249,14 @@ class UserLimitsTest {
     private static Rejection refusal(Outcome<?> outcome) {
         assertThat(outcome).isInstanceOf(Outcome.Refused.class);
         return ((Outcome.Refused<?>) outcome).rejection();
+    }
+
+    private static NewRoom unstored(Room room) {
+        return new NewRoom(
+                room,
+                new Member(room.owner(), MemberRole.OWNER, room.createdAt()),
+                new TreeMap<>(),
+                Optional.empty(),
+                OptionalInt.empty());
     }
 }

@@ -274,4 +274,26 @@ final class SharedHistoriesIT {
         await("free space", () -> !status().contains("of their budget"));
         assertThat(send(small, "again")).isEqualTo(2);
     }
+
+    @Test
+    void theLimitOfAUserCountsWhatItsSharedRoomsStore() throws Exception {
+        start("data", Map.of(NodeOption.HISTORY_STREAMS, "64", NodeOption.USER_MAX_HISTORY_BYTES, "2M"));
+        UnibusClient client = connect(alice);
+        BusRoom own = create(client, BRIEF);
+        List<BusRoom> shared = List.of(create(client, LARGE), create(client, LARGE));
+        for (BusRoom room : shared) {
+            send(room, "x".repeat(600_000));
+        }
+
+        await(
+                "the refusal of writes",
+                () -> shared.get(0)
+                        .publish("more")
+                        .handle((receipt, error) -> String.valueOf(error).contains("--user-max-history-bytes"))
+                        .get());
+        assertThatThrownBy(() -> create(client, LARGE)).hasMessageContaining("--user-max-history-bytes");
+        assertThat(send(own, "reserved")).isOne();
+        assertThat(send(create(connect(Identity.generate(new SecureRandom())), LARGE), "another user"))
+                .isOne();
+    }
 }

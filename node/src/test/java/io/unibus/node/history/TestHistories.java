@@ -8,6 +8,7 @@ import io.unibus.node.history.shared.SharedSubjects;
 import io.unibus.store.Store;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.OptionalLong;
 
 /** Creates histories in memory, for tests of classes that use them. */
 public final class TestHistories {
@@ -29,6 +30,7 @@ public final class TestHistories {
                         SharedSubjects.ofNode("test")),
                 new HistorySettings(
                         new HistoryLimits(1L << 40, Long.MAX_VALUE, 1L << 40),
+                        OptionalLong.empty(),
                         () -> 1,
                         () -> true,
                         () -> RecordGate.standalone(RecordKind.KNOWN),

@@ -38,8 +38,8 @@ public final class HistorySender implements FrameSource {
     static final int MOST_ABSENCES = 5;
 
     private static final String NO_SPACE =
-            "the shared histories are full (delete rooms with history, or ask the node's operator"
-                    + " to raise --shared-history-max-bytes)";
+            "there is no space for the history (delete rooms with history, or ask the node's operator"
+                    + " to raise --shared-history-max-bytes or --user-max-history-bytes)";
 
     private enum State {
         /** It has no frame. It must find the end of the history before it seals one. */

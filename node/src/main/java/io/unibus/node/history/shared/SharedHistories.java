@@ -8,12 +8,15 @@ import io.unibus.protocol.RoomId;
 import io.unibus.store.ChangeListener;
 import io.unibus.store.ChangePosition;
 import io.unibus.store.ChangeSource;
+import io.unibus.store.RoomPayer;
 import io.unibus.store.Store;
 import io.unibus.store.StoreChange;
 import io.unibus.store.kv.Deadline;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -45,12 +48,14 @@ public final class SharedHistories implements AutoCloseable {
     /**
      * @param replicas the present number of replicas of the store
      * @param mostBytes the budget of all shards
+     * @param exhausted returns the users who have reached their own limit with the bytes that they store
      */
     public SharedHistories(
             Store store,
             SharedBus bus,
             IntSupplier replicas,
             LongSupplier mostBytes,
+            Function<Map<RoomPayer, Long>, Set<RoomPayer>> exhausted,
             LongSupplier nanoTime,
             InstantSource clock) {
         ShardStreams streams = new ShardStreams(bus.account(), nanoTime);
@@ -59,7 +64,7 @@ public final class SharedHistories implements AutoCloseable {
 
         this.watch = new ShardWatch(streams, nanoTime, clock);
         this.reader = new SharedReader(streams, nanoTime, watch::awaitMillis);
-        this.space = new SharedSpace(index, watch, mostBytes);
+        this.space = new SharedSpace(index, watch, mostBytes, exhausted);
         this.heads = new SharedHeads(store, streams, index, watch, replicas, nanoTime);
         this.keeper = new SharedKeeper(store, streams, reader, index, watch, space, nanoTime);
         this.traffic = new SharedTraffic(bus, index, watch, space, heads, nanoTime);
@@ -126,6 +131,10 @@ public final class SharedHistories implements AutoCloseable {
     /** Returns whether messages to a shared room are dropped for lack of space. */
     public boolean refusesWrites(RoomId room) {
         return space.refusesWrites(room);
+    }
+
+    public long bytesOf(RoomPayer payer) {
+        return index.bytesOf(payer);
     }
 
     public SharedUsage usage() {

@@ -1,16 +1,18 @@
 package io.unibus.node.history.shared;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.RoomPayer;
+import io.unibus.store.RoomState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -38,7 +40,7 @@ final class SharedIndex {
             new TreeSet<>(Comparator.<Entry>comparingLong(entry -> entry.due).thenComparing(entry -> entry.room.id()));
 
     @GuardedBy("this")
-    private final Map<Endpoint, Sums> byOwner = new HashMap<>();
+    private final Map<RoomPayer, Sums> byOwner = new HashMap<>();
 
     @GuardedBy("this")
     private final Map<Integer, Sums> byShard = new HashMap<>();
@@ -50,6 +52,7 @@ final class SharedIndex {
         long rooms;
         long messages;
         long storedBytes;
+        boolean isExhausted;
 
         void add(int sign, HistorySize size) {
             rooms += sign;
@@ -68,6 +71,9 @@ final class SharedIndex {
 
         /** False while the oldest message is unknown. */
         boolean isExact;
+
+        /** False while the room must be looked up in the store. */
+        boolean isDescribed;
 
         /** Null until the room was found in the store, as are its limits. */
         @Nullable
@@ -96,7 +102,7 @@ final class SharedIndex {
             if (owner != null && excess() > 0) {
                 return 0;
             }
-            if (owner == null || !isExact || head.isUnfinished()) {
+            if (!isDescribed || !isExact || head.isUnfinished()) {
                 return 1;
             }
             return oldest == null
@@ -154,11 +160,13 @@ final class SharedIndex {
     }
 
     /** Notes the owner and the limits of a room. Returns whether it needs a purge or a reading now. */
-    synchronized boolean describe(Room room, long now) {
+    synchronized boolean describe(RoomState state, long now) {
+        Room room = state.room();
         HistoryPolicy policy = room.policy().history().orElseThrow();
-        Sums owner = byOwner.computeIfAbsent(room.owner(), endpoint -> new Sums());
+        Sums owner = byOwner.computeIfAbsent(RoomPayer.of(state), payer -> new Sums());
         change(room.roomId(), entry -> {
             entry.owner = owner;
+            entry.isDescribed = true;
             entry.maxAge = policy.maxAge().toMillis();
             entry.maxBytes = policy.maxBytes();
             entry.notBefore = 0;
@@ -181,7 +189,7 @@ final class SharedIndex {
     /** Makes the keeper look a room up in the store again. */
     synchronized void changedInStore(RoomId room) {
         change(room, entry -> {
-            entry.owner = null;
+            entry.isDescribed = false;
             entry.notBefore = 0;
         });
     }
@@ -208,13 +216,25 @@ final class SharedIndex {
         return entry == null || entry.owner == null ? 0 : entry.owner.storedBytes;
     }
 
-    /** Returns the bytes of the user who stores most. */
-    synchronized long mostBytesOfOwner() {
+    synchronized long bytesOf(RoomPayer payer) {
+        Sums sums = byOwner.get(payer);
+        return sums == null ? 0 : sums.storedBytes;
+    }
+
+    synchronized Map<RoomPayer, Long> bytesByOwner() {
         byOwner.values().removeIf(sums -> sums.rooms == 0);
-        return byOwner.values().stream()
-                .mapToLong(sums -> sums.storedBytes)
-                .max()
-                .orElse(0);
+        return byOwner.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, owner -> owner.getValue().storedBytes));
+    }
+
+    /** Notes which users have reached their own limit. */
+    synchronized void setExhausted(Set<RoomPayer> payers) {
+        byOwner.forEach((payer, sums) -> sums.isExhausted = payers.contains(payer));
+    }
+
+    synchronized boolean isOwnerExhausted(RoomId room) {
+        Entry entry = entries.get(room);
+        return entry != null && entry.owner != null && entry.owner.isExhausted;
     }
 
     synchronized Map<Integer, Long> roomsByShard() {

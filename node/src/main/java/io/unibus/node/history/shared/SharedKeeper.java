@@ -3,7 +3,6 @@ package io.unibus.node.history.shared;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.HistoryPolicy;
-import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
@@ -157,11 +156,10 @@ final class SharedKeeper implements AutoCloseable {
         Deadline deadline = Deadline.in(LIMIT, nanoTime);
         long now = watch.cautiousMillis();
         try {
-            Optional<Room> found = store.findRoom(room.id())
-                    .filter(state -> state.shard().isPresent())
-                    .map(RoomState::room);
+            Optional<RoomState> found =
+                    store.findRoom(room.id()).filter(state -> state.shard().isPresent());
             if (found.isPresent() && (index.describe(found.get(), now) || mustRead)) {
-                trim(room, found.get().policy().history().orElseThrow(), deadline);
+                trim(room, found.get().room().policy().history().orElseThrow(), deadline);
             } else if (found.isEmpty()) {
                 streams.head(room, deadline).ifPresent(head -> index.stored(room, head));
                 index.postpone(room.id(), now + ORPHAN_MILLIS);
