@@ -1,6 +1,7 @@
 package io.unibus.client.internal.call;
 
 import io.unibus.client.CallException;
+import io.unibus.client.call.InstanceInfo;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,8 +22,20 @@ final class ServiceBuffers {
     /** The calls are counted whenever this share of the limit has been added. */
     private static final int REVIEW_SHARE = 32;
 
+    /** A running call, as its service counts it. */
+    interface Holder {
+        InstanceInfo caller();
+
+        void countIn(ServiceBuffers shared);
+
+        long heldBytes();
+
+        /** Ends the call, and frees the parts that its handler has not read. */
+        void discard(CallException reason);
+    }
+
     private final long limit;
-    private final Set<WorkerSide> calls = new HashSet<>();
+    private final Set<Holder> calls = new HashSet<>();
     private long added;
     private long held;
 
@@ -30,12 +43,12 @@ final class ServiceBuffers {
         this.limit = limit;
     }
 
-    void add(WorkerSide call) {
+    void add(Holder call) {
         calls.add(call);
         call.countIn(this);
     }
 
-    void remove(WorkerSide call) {
+    void remove(Holder call) {
         calls.remove(call);
     }
 
@@ -53,24 +66,24 @@ final class ServiceBuffers {
         added = 0;
         held = heldBy(calls);
         while (held > limit) {
-            WorkerSide fullest = fullestOfFullestMember();
+            Holder fullest = fullestOfFullestMember();
             held -= fullest.heldBytes();
             calls.remove(fullest);
             fullest.discard(overloaded());
         }
     }
 
-    private WorkerSide fullestOfFullestMember() {
-        Collection<List<WorkerSide>> byMember = calls.stream()
+    private Holder fullestOfFullestMember() {
+        Collection<List<Holder>> byMember = calls.stream()
                 .collect(Collectors.groupingBy(call -> call.caller().endpoint()))
                 .values();
         return Collections.max(
                 Collections.max(byMember, Comparator.comparingLong(ServiceBuffers::heldBy)),
-                Comparator.comparingLong(WorkerSide::heldBytes));
+                Comparator.comparingLong(Holder::heldBytes));
     }
 
-    private static long heldBy(Collection<WorkerSide> calls) {
-        return calls.stream().mapToLong(WorkerSide::heldBytes).sum();
+    private static long heldBy(Collection<Holder> calls) {
+        return calls.stream().mapToLong(Holder::heldBytes).sum();
     }
 
     static CallException overloaded() {

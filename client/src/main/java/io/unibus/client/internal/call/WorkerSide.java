@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The worker's end of a call. It stays in its channel after the handler has returned, until the caller has everything. */
-final class WorkerSide extends CallSide {
+final class WorkerSide extends CallSide implements ServiceBuffers.Holder {
     private final CallMessage.Open opening;
     private final InstanceInfo caller;
     private @Nullable Thread handler;
@@ -48,7 +48,8 @@ final class WorkerSide extends CallSide {
         return !isHalfClosed && super.maySend();
     }
 
-    InstanceInfo caller() {
+    @Override
+    public InstanceInfo caller() {
         return caller;
     }
 
@@ -57,12 +58,14 @@ final class WorkerSide extends CallSide {
         handler = thread;
     }
 
-    void countIn(ServiceBuffers shared) {
+    @Override
+    public void countIn(ServiceBuffers shared) {
         buffers = shared;
         in.copyAll();
     }
 
-    long heldBytes() {
+    @Override
+    public long heldBytes() {
         return in.heldBytes() + out.heldBytes();
     }
 
@@ -78,8 +81,8 @@ final class WorkerSide extends CallSide {
         return true;
     }
 
-    /** Ends the call, and frees the parts that its handler has not read. */
-    void discard(CallException reason) {
+    @Override
+    public void discard(CallException reason) {
         abort(reason);
         dropUnread();
     }
