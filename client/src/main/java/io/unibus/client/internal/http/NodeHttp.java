@@ -26,17 +26,19 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 
 /**
  * Sends requests to one node over HTTP/1.1, each with limits of time and answer size. Follows no redirects and repeats
- * nothing. Thread-safe.
+ * nothing that was sent. Thread-safe.
  */
 public final class NodeHttp {
     private static final int EXCHANGE_THREADS = 3;
     private static final int EXCHANGE_IDLE_SECONDS = 2;
+    private static final int FIRST_HANDSHAKES = 4;
     private static final byte[] NO_BODY = {};
     private static final String JSON = "application/json";
 
@@ -47,6 +49,7 @@ public final class NodeHttp {
     private final Optional<RequestSigner> caller;
     private final Duration requestTimeout;
     private final Transport transport;
+    private final AtomicBoolean isFirst = new AtomicBoolean(true);
 
     /** Carries a request to a node and its whole answer back. Tests replace it to do without sockets. */
     public interface Transport {
@@ -229,7 +232,7 @@ public final class NodeHttp {
         Duration limit = request.timeout().orElseThrow();
         long deadline = System.nanoTime() + limit.toNanos();
         try {
-            return transport.send(request);
+            return send(request, deadline);
         } catch (HttpConnectTimeoutException | ConnectException e) {
             throw failed(method, path, e);
         } catch (IOException e) {
@@ -243,6 +246,20 @@ public final class NodeHttp {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw outcomeUnknown(method, path, e);
+        }
+    }
+
+    /** Gives the first TLS connection several attempts: on a busy machine, loading the classes of TLS uses up the time to connect. */
+    private HttpResponse<byte[]> send(HttpRequest request, long deadline) throws IOException, InterruptedException {
+        int attempts = isFirst.getAndSet(false) && url.getScheme().equalsIgnoreCase("https") ? FIRST_HANDSHAKES : 1;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return transport.send(request);
+            } catch (HttpConnectTimeoutException e) {
+                if (attempt == attempts || System.nanoTime() - deadline >= 0) {
+                    throw e;
+                }
+            }
         }
     }
 

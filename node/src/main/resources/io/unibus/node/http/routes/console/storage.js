@@ -45,7 +45,16 @@ function replicaTable(cluster, histories, files) {
       ...cluster.buckets.map((bucket) => row(bucket.name.replace(/^UNIBUS_/, ''), ...cells(bucket))),
       ...(files ? [row('files', ...cells(files))] : []),
       row('histories', across(historiesState(histories))),
-      ...worst.map((history) => row(html('small', { title: history.room }, /^SHARED_\d+$/.test(history.room) ? `in ${history.room}` : `of room ${shortened(history.room, 9)}`), ...cells(history))),
+      ...worst.map((history) =>
+        row(
+          html(
+            'small',
+            { title: history.room },
+            /^SHARED_\d+$/.test(history.room) ? `in ${history.room}` : `of room ${shortened(history.room, 9)}`,
+          ),
+          ...cells(history),
+        ),
+      ),
     ),
   );
   return html('div', { class: 'replicas' }, table);
