@@ -137,6 +137,16 @@ async function streamedAnswerIsFormatted(page) {
   await press(page, 'Back to the room');
 }
 
+/**
+ * Waits until the timeline has stopped moving, so that no click misses its button.
+ * @param {Page} page
+ * @param {string} lastName
+ */
+async function uploadsEnded(page, lastName) {
+  await see(page, '#timeline .attachment', lastName);
+  await page.locator('#uploads li').first().waitFor({ state: 'detached' });
+}
+
 /** @param {Page} page */
 async function filesAreSentAndSaved(page) {
   for (const how of ['drop', 'paste']) {
@@ -148,6 +158,7 @@ async function filesAreSentAndSaved(page) {
   await hand(page, 'drop', `<img src=${outside}/name onerror=alert(1)>.svg`, svg);
   await hand(page, 'drop', '../a\u202egnp.html', svg);
   await see(page, '.attachment', 'onerror=alert(1)>.svg');
+  await uploadsEnded(page, '_._a_gnp.html');
   assert.deepEqual(await download(page, '#timeline', '_._a_gnp.html'), svg);
 
   const files = [
@@ -156,6 +167,7 @@ async function filesAreSentAndSaved(page) {
   ];
   const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(page, 'Send a file')]);
   await chooser.setFiles(files);
+  await uploadsEnded(page, 'empty.txt');
   for (const { name, buffer } of files) assert.ok(buffer.equals(await download(page, '#timeline', name)), name);
   assert.equal(await page.locator('.message img').count(), 3);
 
@@ -229,6 +241,7 @@ async function failedJobIsInspectedAndRetried(page) {
 
   await press(page, 'Submit scan of Alice');
   await type(page, 'plain');
+  await page.locator('.call.done').waitFor();
   await page.getByRole('link', { name: 'Open the job' }).click();
   await see(page, '#job-result strong', 'read');
 }

@@ -63,6 +63,8 @@ async function inputStaysWithThePrivateService(page) {
   await page.keyboard.press('Enter');
   await page.keyboard.type('half a secret');
   await page.keyboard.press('Escape');
+  assert.equal(await page.locator('#draft').inputValue(), 'half a secret');
+  await press(page, 'Back to the room');
   await see(page, '#readers', 'All 3 members of team can read this');
   assert.equal(await page.locator('#draft').inputValue(), '');
   await press(page, 'Call echo of Bob');

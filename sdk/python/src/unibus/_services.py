@@ -208,7 +208,8 @@ class Service:
                 pass  # the other side has gone
             finally:
                 if not (incoming.error and isinstance(error, UnibusError)):
-                    _log.error("the handler of %r has failed", self.name, exc_info=error)
+                    job = f" in attempt {item['attempt']} of job {item['id']}" if "attempt" in item else ""
+                    _log.error("the handler of %r has failed%s", self.name, job, exc_info=error)
 
     async def _finish(self, incoming: Exchange, outcome: Json) -> None:
         await self._gateway.request("finish", {"stream": incoming.id, **outcome})

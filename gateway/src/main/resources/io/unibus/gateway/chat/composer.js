@@ -70,7 +70,7 @@ byId('composer').addEventListener('submit', (event) => {
 });
 draft.addEventListener('keydown', (event) => {
   if (event.isComposing || event.keyCode === INPUT_METHOD) return;
-  if (event.key === 'Escape') leaveService();
+  if (event.key === 'Escape' && !draft.value) leaveService(); // or the rest of a private sentence would go to the room
   if (event.key !== 'Enter' || event.shiftKey) return;
   event.preventDefault();
   if (draft.value.trim()) draft.form?.requestSubmit(); // only the button calls without input

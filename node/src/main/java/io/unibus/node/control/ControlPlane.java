@@ -172,9 +172,8 @@ public final class ControlPlane {
                                         () -> NewRoom.decide(request, id, caller.endpoint(), now())
                                                 .flatMap(created -> links.create(created, request.link())))
                                 .flatMap(queueGate::admit)
-                                .map(histories::place)
-                                .flatMap(created ->
-                                        roomQuota.createWithin(caller, created, () -> commitCreation(caller, created))))
+                                .flatMap(created -> histories.createWithinBudget(
+                                        created, placed -> commitCreation(caller, placed))))
                 .map(created -> {
                     histories.created(created);
                     hints.accept(id, created.members().keySet());
@@ -183,9 +182,9 @@ public final class ControlPlane {
     }
 
     private Outcome<RoomState> commitCreation(AdmittedCaller caller, NewRoom created) {
-        return histories.createWithinBudget(created, placed -> {
+        return roomQuota.createWithin(caller, created, () -> {
             requireFresh(caller); // it may have waited for other creations
-            return store.createRoom(placed);
+            return store.createRoom(created);
         });
     }
 

@@ -92,14 +92,15 @@ final class HistoryPlacement implements AutoCloseable {
                 placed -> placed.shard().isPresent()
                         ? createShared(placed, creation)
                         : budget.createWithin(placed.room().policy(), limit, () -> creation.apply(placed));
+        NewRoom atOnce = place(room);
         // Another creation may have taken the last stream since the room was placed.
-        return room.shard().isPresent()
-                ? withinBudget.apply(room)
+        return atOnce.shard().isPresent()
+                ? withinBudget.apply(atOnce)
                 : budget.inTurn(limit, () -> withinBudget.apply(place(room)));
     }
 
     /** Returns a new room with its shard, if its history is to be shared. */
-    NewRoom place(NewRoom room) {
+    private NewRoom place(NewRoom room) {
         return isShared(room.room())
                 ? room.inShard(SharedHistories.shardFor(room.room().roomId()))
                 : room;

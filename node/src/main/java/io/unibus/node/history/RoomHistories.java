@@ -127,11 +127,6 @@ public final class RoomHistories implements AutoCloseable {
         return budget.used() + sharedDiskBytes();
     }
 
-    /** Returns a new room with its shard, if its history is to be shared. */
-    public NewRoom place(NewRoom room) {
-        return placement.place(room);
-    }
-
     /** Returns how much of its owner's limit a room takes; zero without a history. An empty shared one needs a byte. */
     public long userBytes(Room room, OptionalInt shard) {
         return shard.isPresent() ? Math.max(1, shared.sizeOf(room.roomId()).bytes()) : budget.size(room.policy());
