@@ -100,8 +100,8 @@ final class ManyHistoriesBenchmark {
 
     private void fill(RunningBus nodes, List<Path> dataDirectories) throws Exception {
         Duration idleTime = Duration.ofSeconds(5L * run.options().seconds());
-        rooms.create(nodes.url(), 0, 100 * run.options().warmUp(), room -> "{\"policy\":{\"encrypted\":false}}");
         IdleCost before = IdleCost.measure(dataDirectories, idleTime);
+        rooms.create(nodes.url(), 0, 100 * run.options().warmUp(), room -> "{\"policy\":{\"encrypted\":false}}");
         create(nodes.url());
         try (HistoryWriter writer = HistoryWriter.connect(rooms, nodes)) {
             write(writer);
