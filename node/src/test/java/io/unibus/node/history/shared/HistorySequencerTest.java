@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.impl.Headers;
 import io.unibus.protocol.RoomId;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,9 +18,10 @@ final class HistorySequencerTest {
     private static final SharedRoom ROOM = new SharedRoom(new RoomId("task"), 0);
     private static final SharedRoom OTHER = new SharedRoom(new RoomId("other"), 0);
 
-    private record Sent(String subject, Optional<String> replyTo, Headers headers, ByteBuffer body) {
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Sent(String subject, Optional<String> replyTo, Headers headers, byte[] body) {
         ShardRecord record() {
-            return ShardRecord.parse(0, body.array());
+            return ShardRecord.parse(0, body);
         }
     }
 
@@ -36,7 +36,7 @@ final class HistorySequencerTest {
             room -> false,
             (room, outcome) -> loaded.add(room),
             (subject, replyTo, headers, body) ->
-                    sent.add(new Sent(subject, Optional.ofNullable(replyTo), headers, ByteBuffer.wrap(body))),
+                    sent.add(new Sent(subject, Optional.ofNullable(replyTo), headers, body)),
             "inbox.",
             nanos::get,
             shard -> OptionalLong.of(1_000));
@@ -143,7 +143,7 @@ final class HistorySequencerTest {
         answer(ShardWrite.Verdict.STORED);
         assertThat(sent)
                 .filteredOn(one -> one.subject().equals("_TURN.task"))
-                .extracting(one -> one.body().capacity())
+                .extracting(one -> one.body().length)
                 .containsExactly(1, 0);
     }
 
