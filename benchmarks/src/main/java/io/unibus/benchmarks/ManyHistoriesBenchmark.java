@@ -100,8 +100,11 @@ final class ManyHistoriesBenchmark {
 
     private void fill(RunningBus nodes, List<Path> dataDirectories) throws Exception {
         Duration idleTime = Duration.ofSeconds(5L * run.options().seconds());
-        IdleCost before = IdleCost.measure(dataDirectories, idleTime);
+
         rooms.create(nodes.url(), 0, 100 * run.options().warmUp(), room -> "{\"policy\":{\"encrypted\":false}}");
+        Thread.sleep(
+                2 * idleTime.toMillis()); // a young JVM still compiles, which would count as the cost of an empty host
+        IdleCost before = IdleCost.measure(dataDirectories, idleTime);
         create(nodes.url());
         try (HistoryWriter writer = HistoryWriter.connect(rooms, nodes)) {
             write(writer);
