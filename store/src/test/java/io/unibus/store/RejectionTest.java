@@ -36,6 +36,7 @@ final class RejectionTest {
             new Rejection.ChainConflict(new ChainHead(7, ChainDigest.NONE)),
             new Rejection.LinkDoesNotMatch("no-owner", "No owner would remain."),
             new Rejection.HistoryFull(2, 3, 4),
+            new Rejection.SharedHistoriesFull(9, 10),
             new Rejection.UserLimit("--user-max-rooms", 2, 3, Optional.empty()),
             new Rejection.SuccessorUnknown(endpoint(1)),
             new Rejection.TooManyChanges(2),
@@ -65,8 +66,8 @@ final class RejectionTest {
     }
 
     /**
-     * Lists the codes that clients depend on: a change here breaks the HTTP contract. Two occur twice: {@code
-     * user-limit}, and {@code user-revoked} for the caller and for a user whom the caller names.
+     * Lists the codes that clients depend on: a change here breaks the HTTP contract. Three occur twice: {@code
+     * history-full}, {@code user-limit}, and {@code user-revoked} for the caller and for a user whom the caller names.
      */
     @Test
     void codesNeverChange() {
@@ -89,6 +90,7 @@ final class RejectionTest {
                         "keys-do-not-cover-members",
                         "chain-conflict",
                         "link-does-not-match",
+                        "history-full",
                         "history-full",
                         "user-limit",
                         "user-limit",
