@@ -94,6 +94,8 @@ final class AnswerFieldsIT {
                 Map.of(
                         NodeOption.STORE,
                         "kv",
+                        NodeOption.HISTORY_STREAMS,
+                        "1",
                         NodeOption.BUS_AUTH,
                         "soft",
                         NodeOption.BACKUP_DIR,
@@ -126,6 +128,7 @@ final class AnswerFieldsIT {
                         Optional.empty(), POLICY.withQueue(POLICY.history().orElseThrow()))
                 .id();
         client.room(withJob).jobs().submit(JobRequest.to("work").text("hello"));
+        client.createRoom(Optional.empty(), POLICY); // is shared
     }
 
     @AfterAll
