@@ -122,6 +122,11 @@ final class LargeFilesIT {
                 .as("the exit code of the killed command")
                 .isEqualTo(137);
 
+        // The upload can go on before all elections have ended, but a new command is refused until then.
+        Await.until(
+                "the other nodes to be ready",
+                LIMIT,
+                () -> cluster.node(2).isReady() && cluster.node(3).isReady());
         succeed(file("put", "alice", cluster.node(2)));
         assertThat(storedBytes(cluster.node(3)) - before)
                 .as("the bytes of both uploads")
