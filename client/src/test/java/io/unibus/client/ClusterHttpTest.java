@@ -92,6 +92,16 @@ final class ClusterHttpTest {
     }
 
     @Test
+    void anotherIsAskedWhenTheClockOfANodeIsWrong() {
+        first.answerWith(
+                "GET /status", 401, "application/problem+json", "{\"code\":\"signature-outdated\",\"status\":401}");
+        second.answerWith("GET /status", 200, "application/json", OK);
+
+        assertThat(client.request("GET", "/status", new byte[0])).asString().isEqualTo(OK);
+        assertThat(client.preferred()).isEqualTo(second.url());
+    }
+
+    @Test
     void theReasonOfANodeThatCannotDecideIsNotHiddenByOneThatIsGone() {
         first.answerWith(
                 "GET /status", 503, "application/problem+json", "{\"code\":\"quorum-unconfirmed\",\"status\":503}");

@@ -14,7 +14,7 @@ import java.util.function.Function;
 
 /**
  * Sends requests to any node of a cluster. Stays with one node as long as it answers. Tries the next one when a node
- * cannot be reached or says that it cannot decide now, since both mean that it has changed nothing; does not repeat a
+ * cannot be reached, cannot decide now or has another time, since it has then changed nothing; does not repeat a
  * write of unknown outcome. Thread-safe.
  */
 public final class ClusterHttp {
@@ -140,7 +140,7 @@ public final class ClusterHttp {
                 failure = Optional.of(answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
                 putLast(node);
             } catch (ProblemException e) {
-                if (e.status() != UNAVAILABLE) {
+                if (e.status() != UNAVAILABLE && !e.hasCode("signature-outdated")) {
                     throw e;
                 }
                 answered = node.url() + " answers: " + e.getMessage() + "; and ";
