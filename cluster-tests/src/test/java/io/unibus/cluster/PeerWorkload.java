@@ -125,7 +125,7 @@ final class PeerWorkload implements AutoCloseable {
                         successes.put(name, begin);
                     }
                 } catch (Exception e) {
-                    throw new AssertionError(name + " failed at number " + number, e);
+                    throw new AssertionError(name + " failed at number " + number + ": " + e, e);
                 }
                 Await.pause(kind.pause());
             }

@@ -47,7 +47,7 @@ final class ExportHold implements AutoCloseable {
     /** Returns whether any export runs, and removes the holds of those that have died. */
     static boolean isTaken(FileStorage storage, Instant now) {
         List<String> keys = new ArrayList<>();
-        var unused = storage.records().list(PREFIX + "*", keys::add);
+        var unused = storage.records().list(PREFIX + "*", Freshness.CONFIRMED, keys::add);
         for (String key : keys) {
             for (HistoryRecord hold : storage.records()
                     .get(List.of(key), Freshness.CONFIRMED)
@@ -85,7 +85,7 @@ final class ExportHold implements AutoCloseable {
         worker.end();
         try {
             if (wasWritten) {
-                storage.records().purge(List.of(key), storage.records().list(key, found -> {}));
+                storage.records().purge(List.of(key), storage.records().list(key, Freshness.ANY, found -> {}));
             }
         } catch (HistoryUnavailableException e) {
             log.debug("the hold on the files is left to expire: {}", e.getMessage());

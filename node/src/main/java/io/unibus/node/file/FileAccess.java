@@ -144,8 +144,7 @@ public final class FileAccess {
                         id,
                         found -> own(found)
                                 .flatMap(file -> whole(
-                                        !file.isComplete()
-                                                        && storage.missing(file).isEmpty()
+                                        !file.isComplete() && storage.hasAllChunks(file)
                                                 ? file.completed(descriptor, now)
                                                 : file)))
                 .map(this::statusOf);
@@ -224,7 +223,7 @@ public final class FileAccess {
     }
 
     private FileStatus statusOf(FileRecord file) {
-        return file.status(file.isComplete() ? List.of() : storage.missing(file));
+        return file.status(file.isComplete() ? List.of() : storage.missing(file, Freshness.ANY));
     }
 
     private FileKey keyOf(FileId id) {

@@ -106,7 +106,7 @@ public final class FileIndex {
             return false;
         }
         Set<String> stored = new HashSet<>();
-        long listedThrough = storage.records().list(FileKey.PREFIX + ">", stored::add);
+        long listedThrough = storage.records().list(FileKey.PREFIX + ">", Freshness.ANY, stored::add);
         return files.values()
                 .removeIf(file -> file.revision() <= listedThrough
                         && !stored.contains(file.key().text()));

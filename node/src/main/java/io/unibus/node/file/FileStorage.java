@@ -169,11 +169,19 @@ public final class FileStorage {
         return chunks.find(keyOf(file, chunk));
     }
 
-    List<ChunkRange> missing(FileRecord file) {
+    /** Returns whether all chunks are stored. Only a lack must be confirmed. */
+    boolean hasAllChunks(FileRecord file) {
+        return missing(file, Freshness.ANY).isEmpty()
+                || missing(file, Freshness.CONFIRMED).isEmpty();
+    }
+
+    List<ChunkRange> missing(FileRecord file, Freshness freshness) {
         BitSet missing = new BitSet();
         missing.set(0, file.reservation().chunks());
         var unused = chunks.list(
-                file.upload() + ".>", key -> missing.clear(Integer.parseInt(key.substring(key.lastIndexOf('.') + 1))));
+                file.upload() + ".>",
+                freshness,
+                key -> missing.clear(Integer.parseInt(key.substring(key.lastIndexOf('.') + 1))));
         List<ChunkRange> ranges = new ArrayList<>();
         for (int first = missing.nextSetBit(0); first >= 0; ) {
             int end = missing.nextClearBit(first);
@@ -186,8 +194,8 @@ public final class FileStorage {
     void purgeChunks(FileRecord file) {
         Set<String> slices =
                 new TreeSet<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
-        long through =
-                chunks.list(file.upload() + ".>", key -> slices.add(key.substring(0, key.lastIndexOf('.')) + ".*"));
+        long through = chunks.list(
+                file.upload() + ".>", Freshness.ANY, key -> slices.add(key.substring(0, key.lastIndexOf('.')) + ".*"));
         slices.forEach(slice -> chunks.purge(List.of(slice), through));
     }
 

@@ -120,7 +120,7 @@ final class FileStorageIT {
         sweepAfter(Duration.ZERO);
         sweepAfter(Duration.ofDays(1_000));
         List<String> left = new ArrayList<>();
-        var unused = storage.records().list(">", left::add);
+        var unused = storage.records().list(">", Freshness.CONFIRMED, left::add);
         assertThat(left).isEmpty();
         assertThat(storedChunks()).isEmpty();
     }
@@ -140,7 +140,7 @@ final class FileStorageIT {
         List<String> keys = new ArrayList<>();
         var unused = new JetStreamHistory(account, () -> HistorySubjects.DIRECT, System::nanoTime)
                 .keyed(StreamNames.FILE_CHUNKS, () -> TestQueue.LIMIT)
-                .list(">", keys::add);
+                .list(">", Freshness.CONFIRMED, keys::add);
         return keys;
     }
 

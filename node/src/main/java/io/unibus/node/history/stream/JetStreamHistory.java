@@ -8,7 +8,7 @@ import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.api.StreamInfo;
-import io.nats.client.api.StreamState;
+import io.nats.client.support.JsonValue;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.JsonObject;
@@ -225,19 +225,12 @@ public final class JetStreamHistory implements HistoryStreams {
 
     @Override
     public HistoryRange range(RoomId room, Duration limit) {
-        return requests.retry(limit, management -> {
-            try {
-                StreamState state = management
-                        .getStreamInfo(BusSubjects.historyStream(room))
-                        .getStreamState();
-                long last = state.getLastSequence();
-                return new HistoryRange(state.getMsgCount() == 0 ? last + 1 : state.getFirstSequence(), last);
-            } catch (JetStreamApiException e) {
-                if (e.getApiErrorCode() == STREAM_NOT_FOUND) {
-                    throw new HistoryMissingException(room);
-                }
-                throw e;
+        return requests.exchange(limit, replies -> {
+            JsonValue info = LeaderAnswer.ask(replies, BusSubjects.historyStream(room), new byte[0]);
+            if (KeyedStream.errorCode(info) == STREAM_NOT_FOUND) {
+                throw new HistoryMissingException(room);
             }
+            return LeaderAnswer.rangeOf(KeyedStream.requireSuccess(info));
         });
     }
 

@@ -53,7 +53,7 @@ final class JetStreamQueue implements QueueStream {
 
     @Override
     public long list(String filter, Consumer<String> keys) {
-        return values.list(filter, keys);
+        return values.list(filter, Freshness.ANY, keys);
     }
 
     @Override
@@ -63,17 +63,13 @@ final class JetStreamQueue implements QueueStream {
 
     @Override
     public long bytes() {
-        return JsonValueUtils.readLong(stateOf(name), "bytes", 0);
+        return bytesOf(values.infoOf(name));
     }
 
     @Override
     public LogState log() {
-        JsonValue state = stateOf(log);
-        long last = JsonValueUtils.readLong(state, "last_seq", 0);
-        long first = JsonValueUtils.readLong(state, "messages", 0) == 0
-                ? last + 1
-                : JsonValueUtils.readLong(state, "first_seq", 0);
-        return new LogState(new HistoryRange(first, last), JsonValueUtils.readLong(state, "bytes", 0));
+        JsonValue info = values.infoOf(log);
+        return new LogState(LeaderAnswer.rangeOf(info), bytesOf(info));
     }
 
     @Override
@@ -84,7 +80,7 @@ final class JetStreamQueue implements QueueStream {
         }
     }
 
-    private JsonValue stateOf(String stream) {
-        return JsonValueUtils.readObject(values.ask("$JS.API.STREAM.INFO." + stream, new byte[0]), "state");
+    private static long bytesOf(JsonValue info) {
+        return JsonValueUtils.readLong(JsonValueUtils.readObject(info, "state"), "bytes", 0);
     }
 }

@@ -83,10 +83,7 @@ public final class KeyedStream {
     }
 
     public int replicas() {
-        return JsonValueUtils.readInteger(
-                JsonValueUtils.readObject(ask("$JS.API.STREAM.INFO." + name, new byte[0]), "config"),
-                "num_replicas",
-                0);
+        return JsonValueUtils.readInteger(JsonValueUtils.readObject(infoOf(name), "config"), "num_replicas", 0);
     }
 
     /** Returns a value that never changes, from any replica or else from the leader. Its time does not grow with the stream. */
@@ -244,25 +241,41 @@ public final class KeyedStream {
         });
     }
 
-    public long list(String filter, Consumer<String> keys) {
+    public long list(String filter, Freshness freshness, Consumer<String> keys) {
+        long barrier = freshness == Freshness.CONFIRMED ? writeBarrier() : 0;
         for (long offset = 0; ; ) {
-            JsonValue page = listPage(filter, offset);
+            JsonValue page = listPage(filter, offset, barrier);
             JsonValue state = JsonValueUtils.readObject(page, "state");
             Set<String> subjects =
                     JsonValueUtils.readObject(state, "subjects").map.keySet();
             subjects.forEach(subject -> keys.accept(subject.substring(prefix.length())));
             offset += subjects.size();
             if (subjects.isEmpty() || offset >= JsonValueUtils.readLong(page, "total", 0)) {
-                return JsonValueUtils.readLong(state, "last_seq", 0);
+                return lastSequenceOf(page);
             }
         }
     }
 
-    private JsonValue listPage(String filter, long offset) {
-        return ask("$JS.API.STREAM.INFO." + name, JsonWriter.object(json -> {
+    private JsonValue listPage(String filter, long offset, long barrier) {
+        byte[] request = JsonWriter.object(json -> {
             json.field("subjects_filter", prefix + filter);
             json.field("offset", offset);
-        }));
+        });
+        return exchange(replies -> {
+            JsonValue page = requireSuccess(LeaderAnswer.ask(replies, name, request));
+            if (lastSequenceOf(page) < barrier) {
+                throw new IOException("the replica of " + name + " lags");
+            }
+            return page;
+        });
+    }
+
+    private static long lastSequenceOf(JsonValue info) {
+        return LeaderAnswer.rangeOf(info).last();
+    }
+
+    JsonValue infoOf(String stream) {
+        return exchange(replies -> requireSuccess(LeaderAnswer.ask(replies, stream, new byte[0])));
     }
 
     public void purge(Collection<String> filters, long through) {
@@ -279,9 +292,7 @@ public final class KeyedStream {
     JsonValue ask(String subject, byte[] body) {
         return exchange(replies -> {
             replies.send(0, subject, null, body);
-            JsonValue answer = parse(replies.next());
-            requireSuccess(answer);
-            return answer;
+            return requireSuccess(parse(replies.next()));
         });
     }
 
@@ -315,14 +326,15 @@ public final class KeyedStream {
         return JsonParser.parse(reply.getData());
     }
 
-    private static void requireSuccess(JsonValue answer) throws IOException {
+    static JsonValue requireSuccess(JsonValue answer) throws IOException {
         @Nullable JsonValue error = JsonValueUtils.readValue(answer, "error");
         if (error != null) {
             throw new IOException(JsonValueUtils.readString(error, "description", error.toString()));
         }
+        return answer;
     }
 
-    private static int errorCode(JsonValue answer) {
+    static int errorCode(JsonValue answer) {
         return JsonValueUtils.readInteger(JsonValueUtils.readObject(answer, "error"), "err_code", 0);
     }
 }

@@ -1,0 +1,121 @@
+package io.unibus.node.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.Connection;
+import io.nats.client.Dispatcher;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.unibus.embeddednats.ClusterConfig;
+import io.unibus.embeddednats.HostPort;
+import io.unibus.embeddednats.NatsBinary;
+import io.unibus.embeddednats.NatsServer;
+import io.unibus.embeddednats.ServerConfig;
+import io.unibus.node.history.stream.HistoryRange;
+import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.history.stream.JetStreamHistory;
+import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.protocol.RoomId;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that an old state of a stream is not taken for the present one. The test answers in the place of JetStream. */
+@Timeout(60)
+final class StaleAnswersIT {
+    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final RoomId ROOM = new RoomId("a");
+    private static final String LEADER =
+            "{'leader':'a','replicas':[{'name':'b','active':9000000000},{'name':'c','active':5}]}";
+
+    private static NatsServer server;
+    private static Connection connection;
+
+    private final JetStreamHistory streams =
+            new JetStreamHistory(() -> connection, () -> HistorySubjects.DIRECT, System::nanoTime);
+    private final Dispatcher replicas = connection.createDispatcher();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        HostPort routes;
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            routes = new HostPort("127.0.0.1", free.getLocalPort());
+        }
+        ServerConfig config = ServerConfig.builder("a")
+                .clients(new HostPort("127.0.0.1", 0))
+                .cluster(new ClusterConfig("test", routes, List.of(routes), Optional.empty()))
+                .build();
+        server = NatsServer.builder(NatsBinary.bundled().installInto(directory.resolve("bin")), config, directory)
+                .build();
+        server.start(LIMIT);
+        connection = Nats.connect(Options.builder()
+                .server("nats://" + server.clientAddress())
+                .connectionTimeout(LIMIT)
+                .build());
+    }
+
+    @AfterEach
+    void stopAnswering() {
+        connection.closeDispatcher(replicas);
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        connection.close();
+        server.close();
+    }
+
+    /** The answers are those of a replica without a leader, of a follower, and of a leader that was cut off. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'replicas':[{'name':'a'},{'name':'b'},{'name':'c'}]}",
+                "{'leader':'a','replicas':[{'name':'a','active':5},{'name':'c'}]}",
+                "{'leader':'b','replicas':[{'name':'a','active':4100000000},{'name':'c','active':4200000000}]}"
+            })
+    void historiesAndQueuesEndWhereTheLeaderSays(String stale) {
+        replicas.subscribe("$JS.API.STREAM.INFO.*", request -> {
+            answer(request, info(stale, 3));
+            answer(request, info(LEADER, 7));
+        });
+
+        assertThat(streams.range(ROOM, LIMIT)).isEqualTo(new HistoryRange(1, 7));
+        assertThat(streams.queue(ROOM, () -> LIMIT).log().range()).isEqualTo(new HistoryRange(1, 7));
+    }
+
+    @Test
+    void confirmedListHasEveryAcknowledgedKey() {
+        AtomicInteger last = new AtomicInteger(4);
+        replicas.subscribe("_CHUNKS.>", barrier -> answer(barrier, "{'seq':7}"));
+        replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(LEADER, last.incrementAndGet())));
+        List<String> keys = new ArrayList<>();
+
+        assertThat(streams.keyed("CHUNKS", () -> LIMIT).list(">", Freshness.CONFIRMED, keys::add))
+                .isEqualTo(7);
+        assertThat(keys).containsExactly("7");
+    }
+
+    private static String info(String cluster, int last) {
+        return "{'cluster':%s,'state':{'messages':1,'first_seq':1,'last_seq':%d,'subjects':{'_CHUNKS.%d':1}}}"
+                .formatted(cluster, last, last);
+    }
+
+    private static void answer(Message request, String json) {
+        connection.publish(request.getReplyTo(), json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+}
