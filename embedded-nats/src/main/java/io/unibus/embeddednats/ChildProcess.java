@@ -51,7 +51,6 @@ final class ChildProcess {
             RunDirectory files,
             LauncherPrograms launchers,
             ParentDeathGuard guard,
-            HeapGrowth heap,
             Consumer<LogLine> lines) {
         ProcessBuilder builder = new ProcessBuilder(command(binary, files, launchers))
                 .directory(files.root().toFile())
@@ -59,7 +58,7 @@ final class ChildProcess {
                 .redirectOutput(Redirect.PIPE);
         // The JVM's environment may hold secrets that the server does not need.
         builder.environment().keySet().removeIf(name -> !isKept(name));
-        heap.addTo(builder.environment());
+        HeapGrowth.addTo(builder.environment());
         try {
             Process process = builder.start();
             ProcessIdentity identity = new ProcessIdentity(

@@ -4,28 +4,20 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
 
-/**
- * The growth of nats-server's heap after which Go collects garbage, in percent of what was live: the variable {@code
- * GOGC}. By default, Go collects when the heap has doubled, and from 4 MiB on. Since the server allocates memory for
- * each long message, one with a small store would do so dozens of times a second under load.
- *
- * <p>A store that was small at the start may grow, so the variable {@code GOMEMLIMIT} makes Go collect earlier once the
- * server takes half of the host's memory. That limit is soft: a server whose live data exceed it only gets slower.
- */
-record HeapGrowth(int percent) {
-    static final HeapGrowth DEFAULT = new HeapGrowth(100);
-    static final HeapGrowth WITH_SMALL_STORE = new HeapGrowth(400);
+/** Sets when Go collects the garbage of nats-server. */
+final class HeapGrowth {
+    /**
+     * The growth of the heap between two collections, in percent of what was live. It must stay well below Go's default of 100.
+     * A block that the server has read counts as live for one more collection, and a read leaves about as much garbage as it
+     * loads. So from 100 on, each collection lets the heap grow further, for as long as a download lasts.
+     */
+    private static final int PERCENT = 50;
 
-    /** The maximum size of a small store on disk, which holds some 30,000 memberships. */
-    static final long SMALL_STORE = 64L << 20;
+    private HeapGrowth() {}
 
-    static HeapGrowth forStore(StoreSize store) {
-        return store.bytes() > SMALL_STORE ? DEFAULT : WITH_SMALL_STORE;
-    }
-
-    /** Adds the variables for the server, except those that the operator has set. */
-    void addTo(Map<String, String> environment) {
-        environment.putIfAbsent("GOGC", Integer.toString(percent));
+    /** Adds the variables for the server, except those that the operator has set. A server that exceeds the limit only gets slower. */
+    static void addTo(Map<String, String> environment) {
+        environment.putIfAbsent("GOGC", Integer.toString(PERCENT));
         environment.computeIfAbsent("GOMEMLIMIT", unused -> Long.toString(hostBytes() / 2));
     }
 

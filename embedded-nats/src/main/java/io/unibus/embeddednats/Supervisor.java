@@ -236,8 +236,7 @@ final class Supervisor implements Runnable {
             store = StoreSize.of(config.storeDirectory());
             removeChildFiles();
             writeFiles(store);
-            HeapGrowth heap = HeapGrowth.forStore(store);
-            child = ChildProcess.launch(binary, files, launchers, guard, heap, lines::offer);
+            child = ChildProcess.launch(binary, files, launchers, guard, lines::offer);
         } catch (NatsServerException e) {
             // For example a full disk: permanent at the first start, worth another attempt if a child was ready before.
             return Optional.of(new Failure(e.reason(), String.valueOf(e.getMessage()), true, List.of()));

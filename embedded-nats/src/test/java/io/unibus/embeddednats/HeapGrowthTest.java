@@ -18,13 +18,11 @@ class HeapGrowthTest {
     private Path store;
 
     @Test
-    void heapOfAServerWithALargeStoreGrowsLess() throws IOException {
-        assertThat(HeapGrowth.forStore(StoreSize.of(Optional.empty()))).isEqualTo(HeapGrowth.WITH_SMALL_STORE);
-        assertThat(HeapGrowth.forStore(StoreSize.of(Optional.of(store)))).isEqualTo(HeapGrowth.WITH_SMALL_STORE);
-        writeBlock("1.blk", HeapGrowth.SMALL_STORE);
-        assertThat(HeapGrowth.forStore(StoreSize.of(Optional.of(store)))).isEqualTo(HeapGrowth.WITH_SMALL_STORE);
+    void storeIsAsLargeAsItsBlocks() throws IOException {
+        assertThat(StoreSize.of(Optional.empty()).bytes()).isZero();
+        writeBlock("1.blk", 4_096);
         writeBlock("2.blk", 1);
-        assertThat(HeapGrowth.forStore(StoreSize.of(Optional.of(store)))).isEqualTo(HeapGrowth.DEFAULT);
+        assertThat(StoreSize.of(Optional.of(store)).bytes()).isEqualTo(4_097);
     }
 
     /** The server by itself would count what it has against three quarters of what is free. */
@@ -42,9 +40,9 @@ class HeapGrowthTest {
 
     @Test
     void valuesOfTheOperatorAreKept() {
-        Map<String, String> operators = Map.of("GOGC", "50", "GOMEMLIMIT", "off");
+        Map<String, String> operators = Map.of("GOGC", "200", "GOMEMLIMIT", "off");
         Map<String, String> environment = new TreeMap<>(operators);
-        HeapGrowth.WITH_SMALL_STORE.addTo(environment);
+        HeapGrowth.addTo(environment);
         assertThat(environment).isEqualTo(operators);
     }
 
@@ -52,8 +50,8 @@ class HeapGrowthTest {
     void heapGrowsFreelyOnlyUpToHalfOfTheHostsMemory() throws IOException {
         String total = Files.readAllLines(Path.of("/proc/meminfo")).get(0).replaceAll("\\D", "");
         Map<String, String> environment = new TreeMap<>();
-        HeapGrowth.WITH_SMALL_STORE.addTo(environment);
-        assertThat(environment).containsEntry("GOGC", "400");
+        HeapGrowth.addTo(environment);
+        assertThat(environment).containsEntry("GOGC", "50");
         assertThat(Long.parseLong(environment.getOrDefault("GOMEMLIMIT", "0")))
                 .isBetween(Runtime.getRuntime().totalMemory() / 2, Long.parseLong(total) * 1024 / 2);
     }
