@@ -178,10 +178,9 @@ public final class FileAccess {
         return storage.update(keyOf(id), found -> live(id, found).flatMap(decision));
     }
 
-    /** Takes the record of any replica if it passes a check. Only a refusal must be confirmed. */
+    /** Takes a recent record if it passes a check. Only a refusal must be confirmed. */
     private Outcome<FileRecord> findQuickly(FileId id, Function<FileRecord, Outcome<FileRecord>> check) {
-        Outcome<FileRecord> recent =
-                live(id, storage.find(keyOf(id), Freshness.ANY)).flatMap(check);
+        Outcome<FileRecord> recent = live(id, storage.findRecent(keyOf(id))).flatMap(check);
         return recent instanceof Outcome.Done<FileRecord>
                 ? recent
                 : live(id, storage.find(keyOf(id), Freshness.CONFIRMED)).flatMap(check);

@@ -39,6 +39,7 @@ public final class FileStorage {
     private static final int MOST_ATTEMPTS = 16;
 
     private final JetStreamHistory streams;
+    private final RecentRecords recent;
     private final Duration limit;
     private final KeyedStream records;
     private final KeyedStream chunks;
@@ -49,10 +50,11 @@ public final class FileStorage {
      * @param limit for each operation
      */
     public FileStorage(ConnectionSource account, LongSupplier nanoTime, Duration limit) {
-        this(new JetStreamHistory(account, () -> HistorySubjects.DIRECT, nanoTime), limit);
+        this(new JetStreamHistory(account, () -> HistorySubjects.DIRECT, nanoTime), new RecentRecords(nanoTime), limit);
     }
 
-    private FileStorage(JetStreamHistory streams, Duration limit) {
+    private FileStorage(JetStreamHistory streams, RecentRecords recent, Duration limit) {
+        this.recent = recent;
         this.streams = streams;
         this.limit = limit;
         this.records = streams.keyed(StreamNames.FILE_RECORDS, () -> limit);
@@ -60,7 +62,7 @@ public final class FileStorage {
     }
 
     FileStorage withLimit(Duration other) {
-        return new FileStorage(streams, other);
+        return new FileStorage(streams, recent, other);
     }
 
     KeyedStream records() {
@@ -101,7 +103,14 @@ public final class FileStorage {
     }
 
     Optional<FileRecord> find(FileKey key, Freshness freshness) {
-        return find(List.of(key), freshness).stream().findFirst();
+        Optional<FileRecord> found = find(List.of(key), freshness).stream().findFirst();
+        found.ifPresentOrElse(recent::add, () -> recent.forget(key));
+        return found;
+    }
+
+    /** Returns a record that may be a second older than that of any replica. */
+    Optional<FileRecord> findRecent(FileKey key) {
+        return recent.find(key).or(() -> find(key, Freshness.ANY));
     }
 
     /** Returns the records of those keys that have one, in the same order. */
@@ -119,7 +128,11 @@ public final class FileStorage {
 
     /** Stores a record unless its file has changed. After {@code false} it may have been stored all the same. */
     boolean replace(FileRecord file) {
-        return records.replace(file.key().text(), file.revision(), file.encode());
+        try {
+            return records.replace(file.key().text(), file.revision(), file.encode());
+        } finally {
+            recent.forget(file.key());
+        }
     }
 
     /** Stores what a decision makes of the present record. The decision may be applied to its own result. */
