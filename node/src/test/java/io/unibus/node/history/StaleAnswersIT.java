@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +49,7 @@ final class StaleAnswersIT {
 
     private final JetStreamHistory streams =
             new JetStreamHistory(() -> connection, () -> HistorySubjects.DIRECT, System::nanoTime);
-    private final Dispatcher replicas = connection.createDispatcher();
+    private Dispatcher replicas;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
@@ -67,6 +68,11 @@ final class StaleAnswersIT {
                 .server("nats://" + server.clientAddress())
                 .connectionTimeout(LIMIT)
                 .build());
+    }
+
+    @BeforeEach
+    void listen() {
+        replicas = connection.createDispatcher();
     }
 
     @AfterEach
