@@ -102,6 +102,23 @@ final class ClusterHttpTest {
     }
 
     @Test
+    void aWrongClockIsReportedUnlessAnotherNodeMayAnswerLater() {
+        for (String path : List.of("GET /status", "GET /nodes")) {
+            second.answerWith(
+                    path, 401, "application/problem+json", "{\"code\":\"signature-outdated\",\"status\":401}");
+        }
+        first.answerWith("GET /status", 503, "application/problem+json", "{\"code\":\"busy\",\"status\":503}");
+
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(() -> client.request("GET", "/status", new byte[0]))
+                .matches(problem -> problem.hasCode("busy"));
+        first.close();
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(client::nodes)
+                .matches(problem -> problem.hasCode("signature-outdated"));
+    }
+
+    @Test
     void theReasonOfANodeThatCannotDecideIsNotHiddenByOneThatIsGone() {
         first.answerWith(
                 "GET /status", 503, "application/problem+json", "{\"code\":\"quorum-unconfirmed\",\"status\":503}");

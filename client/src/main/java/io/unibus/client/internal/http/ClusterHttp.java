@@ -132,6 +132,7 @@ public final class ClusterHttp {
 
     private <T> T tryNodes(Function<NodeHttp, T> request) {
         Optional<ClientException> failure = Optional.empty();
+        Optional<ClientException> wrongClock = Optional.empty();
         String answered = ""; // says more than the silence of the others, as when the quorum is lost
         for (NodeHttp node : orderedNodes()) {
             try {
@@ -140,7 +141,12 @@ public final class ClusterHttp {
                 failure = Optional.of(answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
                 putLast(node);
             } catch (ProblemException e) {
-                if (e.status() != UNAVAILABLE && !e.hasCode("signature-outdated")) {
+                if (e.hasCode("signature-outdated")) {
+                    wrongClock = Optional.of(e);
+                    putLast(node);
+                    continue;
+                }
+                if (e.status() != UNAVAILABLE) {
                     throw e;
                 }
                 answered = node.url() + " answers: " + e.getMessage() + "; and ";
@@ -149,6 +155,7 @@ public final class ClusterHttp {
                 putLast(node);
             }
         }
-        throw failure.orElseThrow();
+        // If no node has accepted the time, the wrong clock is probably that of this host.
+        throw answered.isEmpty() && wrongClock.isPresent() ? wrongClock.get() : failure.orElseThrow();
     }
 }
