@@ -231,7 +231,7 @@ public final class InitCommand extends BaseCommand {
 
     private void printNextSteps(Path file, Path key, boolean isService) {
         String start = isService ? "systemctl enable --now unibus" : "unibus node --config " + file;
-        String suffix = directory.equals(Path.of("/etc/unibus")) ? "" : " --dir " + directory;
+        String suffix = directory.equals(Path.of("/etc/unibus")) ? "" : " --dir " + file.getParent();
         out().println("\nStart this node:\n  " + start);
         if (!cluster.isEmpty()) {
             if (!host.equals(cluster.get(0))) {
@@ -239,7 +239,7 @@ public final class InitCommand extends BaseCommand {
             }
             for (String other : cluster.subList(1, cluster.size())) {
                 out().println("\nOn " + other + ":");
-                out().println("  " + (isService ? "" : "mkdir -p " + directory + " && ")
+                out().println("  " + (isService ? "" : "mkdir -p " + file.getParent() + " && ")
                         + copyCommand(cluster.get(0), key));
                 out().println("  unibus init --host " + other + " --cluster " + String.join(",", cluster) + suffix);
                 out().println("  " + start);
