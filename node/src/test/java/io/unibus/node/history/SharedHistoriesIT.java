@@ -241,6 +241,9 @@ final class SharedHistoriesIT {
         for (int i = 1; i <= 60; i++) {
             assertThat(send(flooded, "x".repeat(500_000))).isEqualTo(i);
             assertThat(shardOf(flooded.id()).getByteCount()).isLessThan(11L << 20);
+            if (i == 3) { // the node learns the limit of a new room in the background
+                await("the first purge", () -> shardOf(flooded.id()).getMsgCount() == 2);
+            }
         }
         await("the purge", () -> shardOf(flooded.id()).getMsgCount() == 2);
 
@@ -258,6 +261,7 @@ final class SharedHistoriesIT {
 
         send(large, percent.repeat(82));
         await("a warning", () -> status().contains("At 90 %, new rooms with history are refused"));
+        await("both histories in the status", () -> status().contains("Shared: 2 of them"));
         assertThat(status()).contains("Histories: 2, 2 with all", "Shared: 2 of them");
         create(bob, LARGE);
 

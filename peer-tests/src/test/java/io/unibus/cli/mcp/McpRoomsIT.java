@@ -288,10 +288,11 @@ final class McpRoomsIT {
                     .contains("allowed", "You may use typo")
                     .doesNotContain("secret");
             limited.use("send", "'room':'" + allowed.id() + "','text':'hi'");
-            assertThat(limited.use("read", "'room':'allowed'"))
-                    .asString()
-                    .contains("hi")
-                    .doesNotContain("sender");
+            JsonMap page = limited.use("read", "'room':'allowed'");
+            while (page.array("messages").isEmpty()) { // one's own message arrives after its receipt, and ends no wait
+                page = limited.use("read", "'room':'allowed','wait_seconds':1");
+            }
+            assertThat(page).asString().contains("hi").doesNotContain("sender");
             assertThat(limited.fail("who", "'room':'allowed'").text("error")).contains("room-not-encrypted");
             for (String tool : List.of("who", "read")) {
                 for (String name : List.of("secret", secret.id().value())) {
