@@ -18,6 +18,7 @@ import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.JetStreamHistory;
+import io.unibus.node.history.stream.LeaderAnswer;
 import io.unibus.node.history.stream.OwnMessages;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueStream;
@@ -35,6 +36,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -127,8 +129,7 @@ final class TransferStreams implements HistoryCopies {
                                 .requestTimeout(ATTEMPT)
                                 .build())
                         .getStreamInfo(stream);
-                ClusterInfo cluster = info.getClusterInfo();
-                if (cluster == null || cluster.getLeader() != null) {
+                if (LeaderAnswer.isCurrent(Objects.requireNonNull(info.getJv()))) {
                     return Optional.of(stateOf(info));
                 }
                 pause(deadline, room, "it has no leader");

@@ -12,11 +12,13 @@ import io.unibus.embeddednats.HostPort;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.NatsServer;
 import io.unibus.embeddednats.ServerConfig;
+import io.unibus.node.history.shared.ShardStreams;
 import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.JetStreamHistory;
 import io.unibus.node.history.stream.QueueStream.Freshness;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.kv.Deadline;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -102,6 +104,9 @@ final class StaleAnswersIT {
 
         assertThat(streams.range(ROOM, LIMIT)).isEqualTo(new HistoryRange(1, 7));
         assertThat(streams.queue(ROOM, () -> LIMIT).log().range()).isEqualTo(new HistoryRange(1, 7));
+        assertThat(new ShardStreams(() -> connection, System::nanoTime)
+                        .lastSequence(0, Deadline.in(LIMIT, System::nanoTime)))
+                .isEqualTo(7);
     }
 
     @Test
@@ -117,7 +122,7 @@ final class StaleAnswersIT {
     }
 
     private static String info(String cluster, int last) {
-        return "{'cluster':%s,'state':{'messages':1,'first_seq':1,'last_seq':%d,'subjects':{'_CHUNKS.%d':1}}}"
+        return "{'ts':'2026-01-01T00:00:00Z','cluster':%s,'state':{'messages':1,'first_seq':1,'last_seq':%d,'subjects':{'_CHUNKS.%d':1}}}"
                 .formatted(cluster, last, last);
     }
 

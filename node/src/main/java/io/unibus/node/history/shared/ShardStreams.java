@@ -12,6 +12,7 @@ import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.JetStreamHistory;
+import io.unibus.node.history.stream.LeaderAnswer;
 import io.unibus.node.history.stream.StreamNames;
 import io.unibus.node.history.stream.StreamReplies;
 import io.unibus.node.history.stream.StreamRequests;
@@ -126,14 +127,8 @@ public final class ShardStreams {
         String stream = StreamNames.ofShard(shard);
         return exchange(
                 deadline,
-                replies -> ask(replies, "INFO." + stream, fields)
-                        .filter(ShardStreams::hasLeader)
-                        .orElseThrow(() -> new IOException(stream + " is not open, or has no leader")));
-    }
-
-    private static boolean hasLeader(JsonValue info) {
-        @Nullable JsonValue cluster = JsonValueUtils.readValue(info, "cluster");
-        return cluster == null || JsonValueUtils.readValue(cluster, "leader") != null;
+                replies -> unlessAbsent(LeaderAnswer.ask(replies, stream, JsonWriter.object(fields)))
+                        .orElseThrow(() -> new IOException(stream + " is not open")));
     }
 
     /** Returns a room's last record as the leader has it; empty if there is none, or no shard. */
@@ -235,7 +230,10 @@ public final class ShardStreams {
         if (reply.isStatusMessage()) {
             throw new IOException("JetStream does not answer");
         }
-        JsonValue answer = JsonParser.parse(reply.getData());
+        return unlessAbsent(JsonParser.parse(reply.getData()));
+    }
+
+    private static Optional<JsonValue> unlessAbsent(JsonValue answer) throws IOException {
         @Nullable JsonValue error = JsonValueUtils.readValue(answer, "error");
         if (error == null) {
             return Optional.of(answer);

@@ -225,12 +225,14 @@ public final class JetStreamHistory implements HistoryStreams {
 
     @Override
     public HistoryRange range(RoomId room, Duration limit) {
-        return requests.exchange(limit, replies -> {
-            JsonValue info = LeaderAnswer.ask(replies, BusSubjects.historyStream(room), new byte[0]);
-            if (KeyedStream.errorCode(info) == STREAM_NOT_FOUND) {
-                throw new HistoryMissingException(room);
+        return requests.retry(limit, (connection, attempt) -> {
+            try (StreamReplies replies = new StreamReplies(connection, attempt)) {
+                JsonValue info = LeaderAnswer.ask(replies, BusSubjects.historyStream(room), new byte[0]);
+                if (KeyedStream.errorCode(info) == STREAM_NOT_FOUND) {
+                    throw new HistoryMissingException(room);
+                }
+                return LeaderAnswer.rangeOf(KeyedStream.requireSuccess(info));
             }
-            return LeaderAnswer.rangeOf(KeyedStream.requireSuccess(info));
         });
     }
 

@@ -12,7 +12,7 @@ import java.util.List;
  * Asks the leader of a stream for its state. The first answer to {@code STREAM.INFO} may be old: a replica that knows no leader
  * answers too, and so does a leader that was cut off.
  */
-final class LeaderAnswer {
+public final class LeaderAnswer {
     /** Followers answer a heartbeat each second, and elect another leader after four seconds at the earliest. */
     private static final Duration LEASE = Duration.ofMillis(3_500);
 
@@ -23,7 +23,7 @@ final class LeaderAnswer {
      *
      * @throws IOException when neither arrives in time
      */
-    static JsonValue ask(StreamReplies replies, String stream, byte[] request)
+    public static JsonValue ask(StreamReplies replies, String stream, byte[] request)
             throws IOException, InterruptedException {
         replies.send(0, "$JS.API.STREAM.INFO." + stream, null, request);
         while (true) {
@@ -32,14 +32,19 @@ final class LeaderAnswer {
                 throw new IOException("JetStream is not running");
             }
             JsonValue answer = JsonParser.parse(reply.getData());
-            JsonValue cluster = JsonValueUtils.readValue(answer, "cluster");
-            if (cluster == null || isOfLeader(cluster)) {
+            if (isCurrent(answer)) {
                 return answer;
             }
         }
     }
 
-    /** A server lists the replicas other than itself, each with the time for which it has been silent. */
+    /** Returns whether an answer is of a server without a cluster, or of a leader that a majority still follows. */
+    public static boolean isCurrent(JsonValue answer) {
+        JsonValue cluster = JsonValueUtils.readValue(answer, "cluster");
+        return cluster == null || isOfLeader(cluster);
+    }
+
+    /** Checks the list of the replicas other than the answering one, which says how long each has been silent. */
     private static boolean isOfLeader(JsonValue cluster) {
         String leader = JsonValueUtils.readString(cluster, "leader", "");
         List<JsonValue> others = JsonValueUtils.readArray(cluster, "replicas");
