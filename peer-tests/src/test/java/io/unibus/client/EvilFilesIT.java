@@ -40,6 +40,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,24 @@ final class EvilFilesIT {
                 assertThatThrownBy(in::read).as("a read after the failure").hasMessageContaining("chunk 2");
             }
         }
+    }
+
+    /** Takes the minute for which a transfer asks again. */
+    @Test
+    @Tag("exhaustive")
+    @Timeout(180)
+    void chunkThatNeverArrivesGivesAnErrorAndNoFile() {
+        String id = put("one");
+        node.answer("GET .*/chunks/2", (request, truth) -> {
+            throw new IllegalStateException("the connection is closed without an answer");
+        });
+
+        assertThatThrownBy(() -> bob.download(id, directory))
+                .isInstanceOf(UnreachableException.class)
+                .hasMessageContaining("chunks/2");
+        assertThat(directory.resolve("one")).doesNotExist();
+        node.repent();
+        assertThat(bob.download(id, directory)).hasBinaryContent(content);
     }
 
     @Test
