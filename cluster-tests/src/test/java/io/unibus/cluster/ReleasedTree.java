@@ -2,16 +2,20 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 
 /** Provides the built source tree of the last release. Tests only read it. */
 final class ReleasedTree {
-    static final String VERSION = "0.2.0";
+    static final String VERSION = "0.3.0";
 
-    private static final String COMMIT = "97c37d5";
+    private static final String COMMIT = "30164f1";
     private static final String PROPERTY = "unibus.release.tree";
     private static final Duration BUILD_LIMIT = Duration.ofMinutes(15);
 
@@ -38,26 +42,33 @@ final class ReleasedTree {
                     .exists();
             return tree;
         }
-        Path tree = Unibus.root().resolve("cluster-tests/target/release-" + VERSION);
-        if (!Files.exists(tree.resolve("built"))) {
-            ProcessBuilder shell = unibus.builder(List.of())
-                    .command(
-                            "bash",
-                            "-euo",
-                            "pipefail",
-                            "-c",
-                            BUILD,
-                            "bash",
-                            Unibus.root().toString(),
-                            COMMIT,
-                            tree.toString());
-            Unibus.Result result = unibus.run(shell, BUILD_LIMIT);
-            assertThat(result.exitCode())
-                    .as(
-                            "Cannot build %s. Fetch that commit, or pass a built tree as -D%s:%n%s%s",
-                            COMMIT, PROPERTY, result.output(), result.errors())
-                    .isZero();
+        return ofCommit(unibus, COMMIT);
+    }
+
+    /** Returns the tree of any release. The first caller builds it, while those in other processes wait for a lock. */
+    static synchronized Path ofCommit(Unibus unibus, String commit) {
+        Path tree = Unibus.root().resolve("cluster-tests/target/release-" + commit);
+        Path lockFile = Path.of(tree + ".lock");
+        try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock(); // held for BUILD_LIMIT at most, and released with the channel
+            if (!Files.exists(tree.resolve("built"))) {
+                build(unibus, commit, tree);
+            }
+            return tree;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        return tree;
+    }
+
+    private static void build(Unibus unibus, String commit, Path tree) {
+        String root = Unibus.root().toString();
+        ProcessBuilder shell = unibus.builder(List.of());
+        shell.command("bash", "-euo", "pipefail", "-c", BUILD, "bash", root, commit, tree.toString());
+        Unibus.Result result = unibus.run(shell, BUILD_LIMIT);
+        assertThat(result.exitCode())
+                .as(
+                        "Cannot build %s. Fetch that commit, or pass a built tree as -D%s:%n%s%s",
+                        commit, PROPERTY, result.output(), result.errors())
+                .isZero();
     }
 }
