@@ -64,9 +64,9 @@ final class HistorySequencer {
     @GuardedBy("this")
     private final Map<Integer, Window> windows = new HashMap<>();
 
-    /** The writes under way, by the subjects of their answers. */
+    /** The writes under way, by the subjects of their answers. The oldest comes first. */
     @GuardedBy("this")
-    private final Map<String, Flight> flights = new HashMap<>();
+    private final Map<String, Flight> flights = new LinkedHashMap<>();
 
     /** The lanes that go on at the next tick, or at their room's next record. */
     @GuardedBy("this")
@@ -234,7 +234,7 @@ final class HistorySequencer {
         drainedAt = now - lastTick > MOST_AGE_NANOS ? now + DRAIN_NANOS : drainedAt;
         lastTick = now;
         yielded.values().removeIf(Deadline::hasPassed);
-        Map.copyOf(flights).forEach((subject, flight) -> {
+        new LinkedHashMap<>(flights).forEach((subject, flight) -> {
             if (now - flight.sinceNanos() > ANSWER_NANOS) {
                 answered(subject, new ShardWrite.Answer(ShardWrite.Verdict.REFUSED, 0, "no answer"));
             }
