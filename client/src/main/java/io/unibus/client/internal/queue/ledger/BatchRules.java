@@ -70,8 +70,11 @@ final class BatchRules {
             return unschedule(unschedule.name());
         } else if (record instanceof QueueRecord.Tick tick) {
             return tick(tick);
+        } else if (record instanceof QueueRecord.Sweep) {
+            return sweep();
         }
-        return sweep();
+        throw new IllegalStateException(
+                "the ledger has no rule for " + record.getClass().getSimpleName());
     }
 
     private JobSource sourceOf(QueueRecord.Submit job, QueueId id) {

@@ -80,6 +80,18 @@ public final class LedgerService {
         }
     }
 
+    boolean offers(LedgerJob job) {
+        Backlog backlog = backlogs.get(job.source().submitter());
+        return backlog != null && backlog.setOf(job).contains(job);
+    }
+
+    /** Returns the number of jobs that takes see, also those that are not due yet. */
+    int offered() {
+        return backlogs.values().stream()
+                .mapToInt(backlog -> backlog.delayed.size() + backlog.ready.size() + backlog.suspects.size())
+                .sum();
+    }
+
     /** Removes a job that is about to end, which makes the next one of its group eligible. */
     void close(LedgerJob job) {
         backlogOf(job).setOf(job).remove(job);

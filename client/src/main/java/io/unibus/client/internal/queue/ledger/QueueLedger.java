@@ -54,12 +54,15 @@ public final class QueueLedger {
 
     private final LedgerState state;
     private final MemberRoles members;
+    private final LedgerInvariants invariants;
     private long chargesSinceCut;
     private long effort;
 
     private QueueLedger(LedgerState state, MemberRoles members) {
         this.state = state;
         this.members = members;
+        this.invariants = new LedgerInvariants(state);
+        assert invariants.holdAtStart() : invariants.report();
     }
 
     /** Returns the ledger before the first frame. */
@@ -103,11 +106,9 @@ public final class QueueLedger {
         state.link = Math.max(state.link, counted.link());
         BatchRules rules = new BatchRules(state, counted, member -> members.roleOf(member, state.link), charge);
         List<RecordVerdict> verdicts = rules.apply();
-        return new FrameEffect(
-                admission,
-                verdicts,
-                rules.ended(),
-                cutIfDue(frame, counted.records().contains(new QueueRecord.Sweep())));
+        Optional<LedgerSnapshot> cut = cutIfDue(frame, counted.records().contains(new QueueRecord.Sweep()));
+        assert invariants.holdAfterBatch(cut.isPresent()) : invariants.report();
+        return new FrameEffect(admission, verdicts, rules.ended(), cut);
     }
 
     private Optional<MemberRole> roleOf(QueueBatch batch) {

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.ledger;
 import io.unibus.protocol.internal.queue.QueueSizes;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Objects;
@@ -58,6 +59,14 @@ public final class QueueSpace {
         } else {
             pins.put(position, new Pin(before.charge(), before.users() - 1));
         }
+    }
+
+    /** Returns whether it counts just these positions, each with this number of users. */
+    boolean pinsExactly(Map<Long, Integer> users) {
+        return pins.size() == users.size()
+                && pins.entrySet().stream()
+                        .allMatch(pin -> pin.getValue().users() == users.getOrDefault(pin.getKey(), 0))
+                && pinned == pins.values().stream().mapToLong(Pin::charge).sum();
     }
 
     long weight() {

@@ -41,9 +41,14 @@ final class QueueSpaceTest {
         assertThat(log.verdict(BOB, job(1))).isEqualTo(APPLIED);
     }
 
-    private void fillTo(int weight) {
-        log.state().space.add(weight - (int) log.state().space.weight());
-    }
+    /** Brings the state to a weight, with a schedule whose line has the length that is missing. */
+private void fillTo(int weight) {
+LedgerState state = log.state();
+Optional.ofNullable(state.schedules.get("ballast")).ifPresent(state::drop);
+JobSource source = new JobSource(BOB.sender(), job(1).terms(), new RecordRef(QueueId.ZERO, 1, Optional.empty()));
+int missing = weight - (int) state.space.weight() - new LedgerSchedule("ballast", "", "", 0, source).weight();
+state.add(new LedgerSchedule("ballast", " ".repeat(missing), "", 0, source), 1);
+}
 
     @Test
     void smallJobDoesNotOvertakeARefusedOne() {
