@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The calls and faults that one seed chooses for a {@link SimulatedWorld}, in which everybody calls and most serve. Used once. */
-final class CallScenario {
+final class CallScenario implements SeededScenario {
     private static final int STEPS = 30;
     private static final Duration MOMENT = Duration.ofMillis(20);
     private static final Duration SHORT_FAULT = Duration.ofSeconds(3);
@@ -44,7 +44,8 @@ final class CallScenario {
         this.isMild = time.chance(0.3);
     }
 
-    List<String> trace() {
+    @Override
+    public List<String> trace() {
         return time.trace();
     }
 
@@ -53,8 +54,8 @@ final class CallScenario {
         return outcomes;
     }
 
-    /** Plays the scenario, and returns the promises that the clients have broken. */
-    List<String> play() {
+    @Override
+    public List<String> play() {
         try (SimulatedThreads threads = time.useThreads()) {
             chooseFaults();
             world.peers.forEach(this::start);

@@ -2,8 +2,7 @@ package io.unibus.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.List;
+import io.unibus.protocol.SimulationSeeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Real clients keep their promises under the random faults of {@link RandomScenario}, as {@link PromiseJudge} states
  * them.
  *
- * <p>Long variant: {@code -Dunibus.simulation.seeds=100000} (more seeds).
+ * <p>{@link SimulationSeeds} says how to choose other seeds.
  *
  * <p>It runs three real clients on one thread, with a simulated node, network and clock. Each of its 200 seeds (1,000
  * with {@code -Plong}) chooses a room, messages and faults: pauses, cuts, lost and repeated frames and hints, failed
@@ -22,38 +21,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * its events if it fails. Keep each fault that it finds as a scenario in {@code ClientPromisesTest}.
  */
 final class ClientSimulationTest {
-    private static final long FIRST_SEED = Long.getLong("unibus.seed", 1);
-    private static final int SEEDS =
-            Integer.getInteger("unibus.simulation.seeds", System.getProperty("unibus.seed") == null ? 200 : 1);
+    /** Raised by the profiles {@code long} and {@code exhaustive}. */
+    private static final int FIXED_SEEDS = Integer.getInteger("unibus.simulation.seeds", 200);
 
     @Test
     @Tag("thorough")
     void clientsKeepTheirPromises() {
-        List<String> failures = new ArrayList<>();
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-            RandomScenario scenario = new RandomScenario(seed);
-            List<String> broken = play(scenario);
-            if (!broken.isEmpty()) {
-                if (failures.isEmpty()) {
-                    System.out.println("the events of seed " + seed + ":\n" + String.join("\n", scenario.trace()));
-                }
-                failures.add("-Dunibus.seed=" + seed + ": " + String.join("; ", broken));
-            }
-        }
-        assertThat(failures)
-                .withFailMessage(
-                        "%d of %d seeds fail. Repeat one with `mvn test -pl client -am -Dtest=ClientSimulationTest"
-                                + " -Dsurefire.failIfNoSpecifiedTests=false` and its option:%n%s",
-                        failures.size(), SEEDS, String.join("\n", failures))
-                .isEmpty();
-    }
-
-    private static List<String> play(RandomScenario scenario) {
-        try {
-            return scenario.play();
-        } catch (RuntimeException e) {
-            return List.of("the program got " + e + " at " + List.of(e.getStackTrace()));
-        }
+        SimulationSeeds.of(FIXED_SEEDS).playEach(seed -> new RandomScenario(seed).assertPromises());
     }
 
     @ParameterizedTest

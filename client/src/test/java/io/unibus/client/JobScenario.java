@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The jobs and faults that one seed chooses for a {@link SimulatedWorld}, in which everybody submits and works. Used once. */
-final class JobScenario {
+final class JobScenario implements SeededScenario {
     private static final int STEPS = 30;
     private static final int ATTEMPTS = 3;
     private static final Duration MOMENT = Duration.ofMillis(20);
@@ -55,7 +55,8 @@ final class JobScenario {
         this.losesRecords = !isMild && time.chance(0.3);
     }
 
-    List<String> trace() {
+    @Override
+    public List<String> trace() {
         return time.trace();
     }
 
@@ -64,8 +65,8 @@ final class JobScenario {
         return jobs;
     }
 
-    /** Plays the scenario, and returns the promises that the clients have broken. */
-    List<String> play() {
+    @Override
+    public List<String> play() {
         try (SimulatedThreads threads = time.useThreads()) {
             chooseFaults();
             world.peers.forEach(this::start);

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** The faults that one seed chooses for a queue under a {@link QueueWorkload}, and the judgement of what its programs saw. Used once. */
-final class QueueScenario {
+final class QueueScenario implements SeededScenario {
     private static final int STEPS = 50;
     private static final Duration MOMENT = Duration.ofMillis(20);
     private static final Duration LONGEST_FAULT = Duration.ofSeconds(60);
@@ -57,7 +57,8 @@ final class QueueScenario {
         chooseFaults(seed % 4 == 3);
     }
 
-    List<String> trace() {
+    @Override
+    public List<String> trace() {
         return time.trace();
     }
 
@@ -93,8 +94,8 @@ final class QueueScenario {
         }
     }
 
-    /** Plays the scenario, and returns the promises that were broken. */
-    List<String> play() {
+    @Override
+    public List<String> play() {
         try (SimulatedThreads threads = time.useThreads()) {
             world.peers.forEach(this::start);
             String patient = queueOf(world.carol)

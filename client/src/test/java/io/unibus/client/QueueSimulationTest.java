@@ -3,8 +3,7 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.internal.queue.record.QueueRecord;
-import java.util.ArrayList;
-import java.util.List;
+import io.unibus.protocol.SimulationSeeds;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -14,35 +13,20 @@ import org.junit.jupiter.api.Test;
 /**
  * A queue keeps its promises under the random faults of {@link QueueScenario}.
  *
- * <p>Long variant: {@code -Dunibus.queue.seeds=2000} (queues under simulated faults).
+ * <p>{@link SimulationSeeds} says how to choose other seeds.
  */
 @Tag("thorough")
 final class QueueSimulationTest {
-    private static final int USUAL_SEEDS = 8;
-    private static final long FIRST_SEED = Long.getLong("unibus.seed", 1);
-    private static final int SEEDS =
-            Integer.getInteger("unibus.queue.seeds", System.getProperty("unibus.seed") == null ? USUAL_SEEDS : 1);
-
     @Test
     void queueKeepsItsPromises() {
-        List<String> failures = new ArrayList<>();
+        SimulationSeeds seeds = SimulationSeeds.of(8, 35);
         Set<String> covered = new TreeSet<>();
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        seeds.playEach(seed -> {
             QueueScenario scenario = new QueueScenario(seed);
-            List<String> broken = play(scenario);
+            scenario.assertPromises();
             covered.addAll(scenario.covered());
-            if (!broken.isEmpty()) {
-                if (failures.isEmpty()) {
-                    System.out.println("the events of seed " + seed + ":\n" + String.join("\n", scenario.trace()));
-                }
-                failures.add("-Dunibus.seed=" + seed + ": " + String.join("; ", broken));
-            }
-        }
-        System.out.println("QueueSimulationTest: " + SEEDS + " seeds, " + covered);
-        assertThat(failures)
-                .withFailMessage("%d of %d seeds fail:%n%s", failures.size(), SEEDS, String.join("\n", failures))
-                .isEmpty();
-        if (SEEDS >= USUAL_SEEDS) {
+        });
+        if (seeds.areFixed()) {
             assertThat(covered)
                     .containsAll(recordsOf(QueueRecord.class).toList())
                     .contains("trim", "wrong clock");
@@ -53,15 +37,6 @@ final class QueueSimulationTest {
         return type.isSealed()
                 ? Stream.of(type.getPermittedSubclasses()).flatMap(QueueSimulationTest::recordsOf)
                 : Stream.of(type.getSimpleName());
-    }
-
-    private static List<String> play(QueueScenario scenario) {
-        try {
-            return scenario.play();
-        } catch (RuntimeException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            return List.of("the program got " + cause + " at " + List.of(cause.getStackTrace()));
-        }
     }
 
     @Test

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The messages and faults that one seed chooses for a room of a {@link SimulatedWorld}. Used once. */
-final class RandomScenario {
+final class RandomScenario implements SeededScenario {
     private static final int STEPS = 28;
     private static final Duration MOMENT = Duration.ofMillis(20);
     private static final Duration LONGEST_FAULT = Duration.ofMinutes(3);
@@ -28,12 +28,13 @@ final class RandomScenario {
                 world.addRoom(time.chance(0.8) ? SimulatedWorld.withHistory(isEncrypted) : new RoomPolicy(isEncrypted));
     }
 
-    List<String> trace() {
+    @Override
+    public List<String> trace() {
         return time.trace();
     }
 
-    /** Plays the scenario, and returns the promises that the clients have broken. */
-    List<String> play() {
+    @Override
+    public List<String> play() {
         time.note("the room has " + room.policy());
         chooseFaults();
         world.start(world.peers);
