@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Has workers summarize files, and survives their deaths and its own. Arguments: a node's URL, a seed, a queue, the files. */
+/** Lets workers summarize files, and survives their deaths and its own. Arguments: a node's URL, a seed, a queue, the files. */
 public final class Orchestrator {
     private Orchestrator() {}
 

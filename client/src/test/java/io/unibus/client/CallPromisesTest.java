@@ -54,7 +54,7 @@ final class CallPromisesTest {
         var unused = worker.in(room).serve("work", handler);
     }
 
-    /** Has a worker answer with its name after some time. */
+    /** Makes a worker answer with its name after some time. */
     private void serve(SimulatedPeer worker, Duration work) {
         serve(worker, call -> {
             runs.add(worker.name);

@@ -96,7 +96,7 @@ final class RandomScenario implements SeededScenario {
         return time.upTo(time.chance(0.5) ? LONGEST_FAULT : Duration.ofSeconds(5));
     }
 
-    /** Has something happen while clients are in the middle of their work. */
+    /** Makes something happen while clients are in the middle of their work. */
     private void soon(Runnable event) {
         time.after(time.upTo(MOMENT), event);
     }
@@ -220,7 +220,7 @@ final class RandomScenario implements SeededScenario {
                         .store(room, "replay-" + ++messages, old.frame().bytes()));
     }
 
-    /** Has each member say something in a room without history, and returns who has not heard whom. */
+    /** Makes each member say something in a room without history, and returns who has not heard whom. */
     private List<String> unheardMembers() {
         List<SimulatedPeer> members = world.peers.stream()
                 .filter(peer -> room.hasMember(peer.endpoint()))

@@ -73,7 +73,7 @@ final class SimulatedBus {
         links.forEach(link -> link.deliver(hint, link.network.hintLoss));
     }
 
-    /** Has a history store a frame, and passes it on if it does. */
+    /** Makes a history store a frame, and passes it on if it does. */
     void store(SimulatedRoom room, String id, byte[] bytes) {
         room.history().store(id, room.header(bytes), bytes).ifPresent(frame -> {
             BusMessage stored =

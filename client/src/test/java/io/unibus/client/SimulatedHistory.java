@@ -53,7 +53,7 @@ final class SimulatedHistory {
         this.time = time;
     }
 
-    /** Has new frames discarded beyond a size, as the log of a queue does. */
+    /** Discards new frames beyond a size, as the log of a queue does. */
     void limitTo(long bytes) {
         capacity = bytes;
     }

@@ -121,17 +121,17 @@ final class SimulatedPeer {
         return Optional.ofNullable(open.get(room.id())).orElseThrow();
     }
 
-    /** Has the saved position begin elsewhere than at the beginning, in the runs from now on. */
+    /** Makes the saved position begin elsewhere than at the beginning, in the runs from now on. */
     void readFrom(From position) {
         saved = position;
     }
 
-    /** Has the runs from now on make no rekey by themselves. */
+    /** Keeps the runs from now on from rekeying by themselves. */
     void rekeyManually() {
         rekeysManually = true;
     }
 
-    /** Has the runs from now on draw the random bytes of another peer, and so choose its sessions. */
+    /** Makes the runs from now on draw the random bytes of another peer, and so choose its sessions. */
     void imitate(SimulatedPeer other) {
         seed = other.seed;
     }

@@ -35,7 +35,7 @@ final class SimulatedTime {
         this.random = new Random(new SplittableRandom(seed).nextLong());
     }
 
-    /** Has {@link #runApart} use threads from now on, and returns them for the caller to close. */
+    /** Makes {@link #runApart} use threads from now on, and returns them for the caller to close. */
     SimulatedThreads useThreads() {
         threads = Optional.of(new SimulatedThreads(this));
         return threads.get();

@@ -108,14 +108,14 @@ final class SimulatedWorld {
         node.changed(room);
     }
 
-    /** Has a member leave an encrypted room, as another process of it does. */
+    /** Makes a member leave an encrypted room, as another process of it does. */
     void leave(SimulatedRoom room, SimulatedPeer member) {
         member.note("leaves");
         room.control().leaveBy(member.identity);
         node.changed(room);
     }
 
-    /** Has the node list a member of a room as revoked. */
+    /** Makes the node list a member of a room as revoked. */
     void revoke(SimulatedRoom room, Endpoint member) {
         time.note("a member is revoked");
         room.control().revoke(member);

@@ -143,7 +143,7 @@ final class ClientReturnIT {
         return bare.stream().allMatch(BusMember::isConnected) && nodeJs.connected() == EACH;
     }
 
-    /** Has two of the library's clients say a text in their room, and returns whether all have heard both by now. */
+    /** Makes two of the library's clients say a text in their room, and returns whether all have heard both by now. */
     private boolean isHeardByAll(String text) {
         rooms.subList(0, 2).forEach(room -> {
             var unused = room.publish(text + " " + rooms.indexOf(room) + " ");

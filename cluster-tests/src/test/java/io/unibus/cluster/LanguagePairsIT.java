@@ -236,7 +236,7 @@ final class LanguagePairsIT {
         }
     }
 
-    /** Has no worker, and so no pairings. */
+    /** Needs no worker, and so no pairings. */
     @ParameterizedTest
     @EnumSource
     void aCallThatNobodyServesHasNotRun(Language caller) {

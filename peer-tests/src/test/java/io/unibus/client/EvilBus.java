@@ -66,12 +66,12 @@ final class EvilBus implements AutoCloseable {
         greeting = lie;
     }
 
-    /** Has each message from a client replaced by others. */
+    /** Replaces each message from a client with others. */
     void fromClients(Function<BusPacket, List<BusPacket>> lie) {
         fromClients = lie;
     }
 
-    /** Has each message to a client replaced by others. */
+    /** Replaces each message to a client with others. */
     void toClients(Function<BusPacket, List<BusPacket>> lie) {
         toClients = lie;
     }
@@ -88,7 +88,7 @@ final class EvilBus implements AutoCloseable {
         return new BusPacket("HMSG " + reply + " " + id + " " + status.length + " " + status.length, status);
     }
 
-    /** Has the next message on a subject replaced by others, and lets all further ones pass. */
+    /** Replaces the next message on a subject with others, and lets all further ones pass. */
     void onNext(String subject, Function<BusPacket, List<BusPacket>> lie) {
         AtomicBoolean told = new AtomicBoolean();
         toClients = packet -> packet.subject().equals(subject) && told.compareAndSet(false, true)

@@ -111,7 +111,7 @@ final class EvilCallsIT {
                 .data();
     }
 
-    /** Has the next direct frame for Bob replaced by other messages. */
+    /** Replaces the next direct frame for Bob with other messages. */
     private void onNextDirect(Function<BusPacket, List<BusPacket>> lie) {
         AtomicBoolean told = new AtomicBoolean();
         bus.toClients(

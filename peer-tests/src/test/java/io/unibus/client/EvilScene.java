@@ -64,7 +64,7 @@ final class EvilScene implements AutoCloseable {
         return scene;
     }
 
-    /** Has Alice say something, which Bob need not hear. */
+    /** Makes Alice say something, which Bob need not hear. */
     void say(String text) throws Exception {
         room.publish(text).get(10, TimeUnit.SECONDS);
     }
@@ -89,7 +89,7 @@ final class EvilScene implements AutoCloseable {
         return published.get(published.size() - 1).data();
     }
 
-    /** Has Bob hear a frame, and makes sure that he refuses it for that reason. */
+    /** Lets Bob hear a frame, and makes sure that he refuses it for that reason. */
     void assertRefused(byte[] frame, FrameRefusal reason) throws Exception {
         int before = bob.refused().size();
         List<String> shown = List.copyOf(bob.shown());

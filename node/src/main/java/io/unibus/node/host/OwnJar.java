@@ -51,7 +51,7 @@ final class OwnJar {
     }
 
     /**
-     * Has Java open the jar. It would do so with the first class that is not in the launcher's archive, and if there is no
+     * Makes Java open the jar. It would do so with the first class that is not in the launcher's archive, and if there is no
      * descriptor then, it gives the jar up and loads no class any more.
      */
     private static void keepOpen() {

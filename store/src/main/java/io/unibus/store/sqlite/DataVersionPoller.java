@@ -58,12 +58,12 @@ final class DataVersionPoller implements AutoCloseable {
         }
     }
 
-    /** Has changes of this process reported with the next poll, so that one report serves many writes. */
+    /** Reports changes of this process with the next poll, so that one report serves many writes. */
     void written() {
         written.set(true);
     }
 
-    /** Has changes reported now instead of with the next poll. */
+    /** Reports changes now instead of with the next poll. */
     void wake() {
         if (wakes.availablePermits() == 0) {
             wakes.release();

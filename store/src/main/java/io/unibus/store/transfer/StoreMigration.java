@@ -55,7 +55,7 @@ public final class StoreMigration {
     }
 
     /**
-     * Has the migration replace active users of the target who differ in the source, such as an admin who was added on
+     * Makes the migration replace active users of the target who differ in the source, such as an admin who was added on
      * both sides, and forget rooms that were deleted in the target. Otherwise these are conflicts, as users whom the
      * target has revoked are in any case.
      */
@@ -64,7 +64,7 @@ public final class StoreMigration {
         return this;
     }
 
-    /** Has the migration also stop the peers of the source, and move their messages. */
+    /** Makes the migration also stop the peers of the source, and move their messages. */
     public StoreMigration with(MessageMigration messageMigration) {
         messages = messageMigration;
         return this;

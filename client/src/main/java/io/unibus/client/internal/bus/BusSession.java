@@ -101,7 +101,7 @@ public final class BusSession implements AutoCloseable {
         this.inquiry = new SerialTask(runtime, ClientRuntime.Work.REQUESTS, this::askWhetherRefused, onEnd);
     }
 
-    /** Has each login name rooms that will probably be subscribed to, given in the order in which they were joined. */
+    /** Makes each login name rooms that will probably be subscribed to, given in the order in which they were joined. */
     public void expect(Collection<RoomId> rooms) {
         grants.expect(rooms);
     }

@@ -38,7 +38,7 @@ final class WebSocketOutput extends OutputStream {
     }
 
     /**
-     * Has a ping, as proxies send it, answered before the next write, which a link makes every few seconds. So the reader never
+     * Answers a ping, as proxies send it, before the next write, which a link makes every few seconds. So the reader never
      * waits for the socket. Any thread may call it.
      */
     void answerPing(byte[] payload) {

@@ -33,7 +33,7 @@ final class CallChannel {
 
     /** The parts of the room that a channel calls on. */
     interface Owner {
-        /** Has {@link #draft} called for the next frame. */
+        /** Requests a call of {@link #draft} for the next frame. */
         void ready(CallChannel channel);
 
         /** Takes or refuses a call that has just been attached. */
@@ -253,7 +253,7 @@ final class CallChannel {
         }
     }
 
-    /** Has each call find out what was lost with the last link. */
+    /** Makes each call find out what was lost with the last link. */
     void reconnected() {
         long now = clock.now();
         calls().forEach(call -> call.probe(now));

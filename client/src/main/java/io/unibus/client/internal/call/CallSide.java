@@ -35,7 +35,7 @@ abstract class CallSide {
         /** Returns the name of the call in the messages of this side. */
         CallId id();
 
-        /** Has {@link #drainTo} called for the next frame. */
+        /** Requests a call of {@link #drainTo} for the next frame. */
         void wake();
 
         /** Returns the bytes that all sides in the channel have sent, and the other program has not taken. */

@@ -65,7 +65,7 @@ public final class ChainUpdater {
         return false;
     }
 
-    /** Has the chain fetched. The result is the number of the last link, or 0 if the next attempt fails. */
+    /** Fetches the chain in the background. The result is the number of the last link, or 0 if the next attempt fails. */
     public CompletableFuture<Long> refresh() {
         CompletableFuture<Long> result;
         synchronized (this) {

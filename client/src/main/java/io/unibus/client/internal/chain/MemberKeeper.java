@@ -45,7 +45,7 @@ public final class MemberKeeper {
         /** Stops sealing until the chain is fetched. */
         void mayHaveNewKey();
 
-        /** Has the chain fetched. */
+        /** Fetches the chain in the background. */
         void refresh();
 
         /** Sends the messages that were held. */

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 
 /** The places of profiles and of their state, by the XDG Base Directory Specification. */
 public record ProfilePlaces(Map<String, String> environment) {
-    /** Has no dot, so that a name is neither taken for a file nor is that of a state directory. */
+    /** Allows no dot, so that a name is neither taken for a file nor is that of a state directory. */
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_-]+");
 
     public static ProfilePlaces ofProcess() {

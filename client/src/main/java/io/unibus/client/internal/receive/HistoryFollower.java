@@ -137,7 +137,7 @@ public final class HistoryFollower implements LaneFollower {
         return liveSince;
     }
 
-    /** Has a node asked where the history begins and ends, and everything read up to there. Never blocks. */
+    /** Asks a node in the background where the history begins and ends, and reads up to there. Never blocks. */
     public void checkEnd() {
         long unused = askForCheck();
     }

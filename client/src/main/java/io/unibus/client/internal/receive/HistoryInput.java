@@ -239,7 +239,7 @@ public final class HistoryInput implements FrameInput {
         }
     }
 
-    /** Has a paused subscriber catch up like a new one. */
+    /** Makes a paused subscriber catch up like a new one. */
     private void resume(MessageSubscriber subscriber) {
         subscriber.resume().ifPresent(reached -> {
             parts.dispatcher().subscribers().remove(subscriber);

@@ -29,7 +29,7 @@ final class MarkKeeper {
         this.runtime = runtime;
     }
 
-    /** Has a task run between two frames in a second, unless one waits for that. */
+    /** Runs a task between two frames in a second, unless one waits for that. */
     void saveSoon(Runnable save) {
         if (!isScheduled) {
             isScheduled = true;

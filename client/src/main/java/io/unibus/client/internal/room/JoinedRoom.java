@@ -273,7 +273,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
         messages.inbox().addAfter(fetch, () -> advanceTo(fetch.join()));
     }
 
-    /** Has the chain fetched, which may have new members. */
+    /** Fetches the chain in the background, since it may have new members. */
     @Override
     public void refresh() {
         var unused = chain.refresh();

@@ -362,7 +362,7 @@ public final class HistorySender implements FrameSource {
         return ++absences;
     }
 
-    /** Has the outstanding frame sent again. A key that has changed unnoticed may be the reason why it is not accepted. */
+    /** Sends the outstanding frame again. A key that has changed unnoticed may be the reason why it is not accepted. */
     private void sendAgain(List<OutgoingFrame> sent, State next) {
         permit.confirmChain();
         synchronized (this) {

@@ -87,7 +87,7 @@ final class BusSessionTest {
         runtime.runReady();
     }
 
-    /** Has the nodes refuse each request after the first. */
+    /** Makes the nodes refuse each request after the first. */
     private void refuseOverHttp(int status, String code) {
         nodes.onNodes = () -> nodes.onNodes = () -> {
             throw new ProblemException(status, code, "Refused.");

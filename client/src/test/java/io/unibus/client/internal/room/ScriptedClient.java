@@ -80,12 +80,12 @@ final class ScriptedClient {
         directory = engine.directory();
     }
 
-    /** Has the nodes list a room, whose subject is its id. */
+    /** Makes the nodes list a room, whose subject is its id. */
     RoomId addInvitation(String name) {
         return list(name, new RoomPolicy(false));
     }
 
-    /** Has the nodes list a room that an earlier process has joined. */
+    /** Makes the nodes list a room that an earlier process has joined. */
     RoomId addJoined(String name) {
         memory.join(new RoomId(name));
         return addInvitation(name);

@@ -7,7 +7,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Has Java compile AES-GCM before the first long input, which takes 40 ms. Java would do so after some thousand calls, however long each
+ * Makes Java compile AES-GCM before the first long input, which takes 40 ms. Java would do so after some thousand calls, however long each
  * one is, and until then the cipher uses no instructions for AES: a full frame takes 4 ms instead of 0.1.
  */
 public final class GcmWarmUp {

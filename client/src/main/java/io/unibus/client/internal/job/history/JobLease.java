@@ -103,7 +103,7 @@ final class JobLease {
         }
     }
 
-    /** Has the outcome stored, unless the job was lost. */
+    /** Stores the outcome in the background, unless the job was lost. */
     void finish(JobRecord.Done outcome, long now) {
         if (state == State.HELD) {
             state = State.FINISHING;

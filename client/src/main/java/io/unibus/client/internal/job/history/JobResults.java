@@ -44,7 +44,7 @@ final class JobResults {
         return !waiters.isEmpty();
     }
 
-    /** Has the waiters of a job completed on other threads. Call it with the ledger's monitor. */
+    /** Completes the waiters of a job on other threads. Call it with the ledger's monitor. */
     void ended(JobEntry job) {
         waiters.take(job).forEach(result -> deliver(job, result));
     }

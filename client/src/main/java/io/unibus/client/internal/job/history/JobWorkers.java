@@ -151,7 +151,7 @@ final class JobWorkers {
         return service;
     }
 
-    /** Has everything done that the ledger or the clock demands. Never blocks. */
+    /** Schedules everything that the ledger or the clock demands. Never blocks. */
     void wake() {
         review.request();
     }

@@ -132,14 +132,14 @@ public final class CheckpointKeeper implements LedgerObserver {
         lookAt = live.clock().now() + (long) (delay * (1 + 2 * host.runtime().jitter()));
     }
 
-    /** Has the node's checkpoints compared with the ledger, unless that is planned. */
+    /** Plans a comparison of the node's checkpoints with the ledger, unless one is planned. */
     public void check() {
         synchronized (live) {
             lookAt = lookAt == LeaseClock.NEVER ? 0 : lookAt;
         }
     }
 
-    /** Has a missing checkpoint uploaded at once, since short-lived clients may be the only ones. */
+    /** Starts the upload of a missing checkpoint at once, since short-lived clients may be the only ones. */
     public void leave() {
         synchronized (live) {
             isLeaving = true;

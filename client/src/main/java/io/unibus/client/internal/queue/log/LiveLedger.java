@@ -81,12 +81,12 @@ public final class LiveLedger {
         listeningSince = isListening ? Math.min(listeningSince, clock.now()) : LeaseClock.NEVER;
     }
 
-    /** Has the observers review their work. Never blocks. */
+    /** Asks the observers to review their work. Never blocks. */
     public void wake() {
         reviews.request();
     }
 
-    /** Has an action of an observer run on the same thread, once the monitor is released. */
+    /** Runs an action of an observer on the same thread, once the monitor is released. */
     synchronized void defer(Runnable action) {
         deferred.add(action);
     }

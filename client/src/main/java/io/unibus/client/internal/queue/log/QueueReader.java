@@ -136,7 +136,7 @@ public final class QueueReader implements LaneFollower {
         checkEnd();
     }
 
-    /** Has everything read that the log has now. Never blocks. */
+    /** Starts reading everything that the log has now. Never blocks. */
     public void checkEnd() {
         synchronized (this) {
             isReadingDue = true;
@@ -144,7 +144,7 @@ public final class QueueReader implements LaneFollower {
         task.request();
     }
 
-    /** Has a node asked whether the bus has left out frames. Those that it delivers do not wait for the answer. */
+    /** Asks a node in the background whether frames are missing. Those that the bus delivers do not wait for the answer. */
     public void probeEnd() {
         probe.request();
     }
@@ -167,7 +167,7 @@ public final class QueueReader implements LaneFollower {
         return wish.event();
     }
 
-    /** Has the ledger computed from the beginning of the log, unless it was. Returns the event that this is done. */
+    /** Recomputes the ledger in the background, unless it began where the log does. Returns the event that this is done. */
     CompletableFuture<Boolean> audit() {
         isAuditDue.set(true);
         synchronized (this) {

@@ -279,7 +279,7 @@ public final class QueueWriter implements LedgerObserver {
         }
     }
 
-    /** Has a batch sent again unless it has counted. One that could never be sealed fails, since the program must learn why. */
+    /** Sends a batch again unless it has counted. One that could never be sealed fails, since the program must learn why. */
     private void notCounted(Flight sent, @Nullable Throwable failure) {
         synchronized (live) {
             if (!isFlying(sent)) {
