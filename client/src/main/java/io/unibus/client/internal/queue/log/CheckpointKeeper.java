@@ -57,12 +57,12 @@ public final class CheckpointKeeper implements LedgerObserver {
     @GuardedBy("live")
     private Optional<LedgerSnapshot> latest = Optional.empty();
 
-    /** The position at or after which a checkpoint must exist at the next look; 0 if there is nothing to look for. */
+    /** The position at or after which a checkpoint must exist at the next check; 0 if none is awaited. */
     @GuardedBy("live")
     private long awaited;
 
     @GuardedBy("live")
-    private long lookAt = LeaseClock.NEVER;
+    private long nextCheckAt = LeaseClock.NEVER;
 
     @GuardedBy("live")
     private long repairAt = LeaseClock.NEVER;
@@ -80,7 +80,7 @@ public final class CheckpointKeeper implements LedgerObserver {
         this.reader = reader;
         this.writer = writer;
         this.checkpoints = checkpoints;
-        this.task = host.task(this::look);
+        this.task = host.task(this::verify);
     }
 
     @Override
@@ -95,7 +95,7 @@ public final class CheckpointKeeper implements LedgerObserver {
             unreadable.addAll(failed);
             latest = Optional.empty();
             awaited = 0;
-            lookAt = origin.isPresent() || !failed.isEmpty() ? 0 : LeaseClock.NEVER;
+            nextCheckAt = origin.isPresent() || !failed.isEmpty() ? 0 : LeaseClock.NEVER;
         }
     }
 
@@ -118,7 +118,7 @@ public final class CheckpointKeeper implements LedgerObserver {
                     || counted.filter(batch -> batch.writer().equals(writer.id()))
                             .isPresent()) {
                 awaited = frame.position();
-                lookAt = 0;
+                nextCheckAt = 0;
             } else if (awaited == 0 && !isLeaving) {
                 awaitOthers(latest.orElseThrow());
             }
@@ -129,13 +129,14 @@ public final class CheckpointKeeper implements LedgerObserver {
     private void awaitOthers(LedgerSnapshot cut) {
         long delay = HEAD_START + NANOS_PER_BYTE * cut.state().length;
         awaited = cut.manifest().position();
-        lookAt = live.clock().now() + (long) (delay * (1 + 2 * host.runtime().jitter()));
+        nextCheckAt =
+                live.clock().now() + (long) (delay * (1 + 2 * host.runtime().jitter()));
     }
 
     /** Plans a comparison of the node's checkpoints with the ledger, unless one is planned. */
     public void check() {
         synchronized (live) {
-            lookAt = lookAt == LeaseClock.NEVER ? 0 : lookAt;
+            nextCheckAt = nextCheckAt == LeaseClock.NEVER ? 0 : nextCheckAt;
         }
     }
 
@@ -143,7 +144,7 @@ public final class CheckpointKeeper implements LedgerObserver {
     public void leave() {
         synchronized (live) {
             isLeaving = true;
-            lookAt = awaited == 0 ? lookAt : 0;
+            nextCheckAt = awaited == 0 ? nextCheckAt : 0;
         }
     }
 
@@ -156,8 +157,8 @@ public final class CheckpointKeeper implements LedgerObserver {
     @Override
     public void review() {
         synchronized (live) {
-            if (live.isCurrent() && live.clock().isDue(lookAt)) {
-                lookAt = LeaseClock.NEVER;
+            if (live.isCurrent() && live.clock().isDue(nextCheckAt)) {
+                nextCheckAt = LeaseClock.NEVER;
                 task.request();
             }
             if (live.clock().isDue(repairAt)) {
@@ -168,7 +169,7 @@ public final class CheckpointKeeper implements LedgerObserver {
         }
     }
 
-    private void look() {
+    private void verify() {
         if (live.isClosed()) {
             return;
         }
@@ -178,7 +179,7 @@ public final class CheckpointKeeper implements LedgerObserver {
         long covered;
         synchronized (live) {
             if (!live.isCurrent()) {
-                lookAt = 0;
+                nextCheckAt = 0;
                 return;
             }
             forgetUnlisted(listed);
@@ -196,10 +197,10 @@ public final class CheckpointKeeper implements LedgerObserver {
         }
         differing.stream().filter(one -> !reported.contains(one)).forEach(this::report);
         missing.ifPresent(this::upload);
-        looked(missing.map(cut -> cut.manifest().position()).orElse(covered));
+        onVerified(missing.map(cut -> cut.manifest().position()).orElse(covered));
     }
 
-    private void looked(long covered) {
+    private void onVerified(long covered) {
         synchronized (live) {
             if (covered >= awaited) {
                 awaited = 0;

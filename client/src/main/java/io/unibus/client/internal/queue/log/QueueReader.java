@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.log;
 
+import java.util.OptionalLong;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.bus.BusMessage;
@@ -29,12 +30,34 @@ import org.jspecify.annotations.Nullable;
 /**
  * Feeds the {@link LiveLedger}: from a checkpoint, then from pages of the log, then from what the bus delivers. It skips no
  * position, and begins anew when the log was trimmed ahead of it or restored. Thread-safe; closed by its queue.
+ *
+ * <pre>
+ *               granted              read to the end                audit
+ * DISCONNECTED ────────▶ CONNECTED ─────────────────▶ FOLLOWING ─────────────────▶ AUDITING
+ *                            │                            ▲      read to the end    │  ▲
+ *                            │                            └─────────────────────────┘  │
+ *                            └───────────── read to the end, and an audit is due ──────┘
+ * </pre>
+ *
+ * <p>{@link #disconnected} and {@link #granted} apply in each state. A reading changes the state only if it began on the present
+ * connection. Pages are read in each state, since they need no bus.
  */
 public final class QueueReader implements LaneFollower {
     /** The size of delivered frames that wait, beyond which further ones are read from the log. */
     private static final int MOST_WAITING_BYTES = 4 << 20;
 
     private static final int FRAME_OVERHEAD = 128;
+
+    private enum State {
+/** The bus delivers nothing. */
+DISCONNECTED,
+/** The connection is new, so the log may be another. Delivered frames wait. */
+CONNECTED,
+/** The log continues the ledger, which takes the frames that the bus delivers. */
+FOLLOWING,
+/** The log is the same, but the ledger may have begun at a false checkpoint. Delivered frames wait. */
+AUDITING
+}
 
     private record Delivered(StoredFrame frame, long arrivedAt) {
         int size() {
@@ -43,7 +66,7 @@ public final class QueueReader implements LaneFollower {
     }
 
     /** A wait until the ledger has a position, or until a later reading of the log has ended without it. */
-    private record Wish(long position, CompletableFuture<Boolean> event) {}
+    private record PositionWaiter(long position, CompletableFuture<Boolean> event) {}
 
     private final QueueHost host;
     private final ClientRuntime runtime;
@@ -57,32 +80,26 @@ public final class QueueReader implements LaneFollower {
     private final ArrayDeque<Delivered> delivered = new ArrayDeque<>();
 
     @GuardedBy("this")
-    private final List<Wish> wishes = new ArrayList<>();
+    private final List<PositionWaiter> waiters = new ArrayList<>();
 
     @GuardedBy("this")
     private int waitingBytes;
 
     @GuardedBy("this")
-    private boolean isLinked;
+    private State state = State.DISCONNECTED;
 
-    /** The number of changes of the link, after each of which the log may be another; and that number at the last reading. */
-    @GuardedBy("this")
-    private long doubts = 1;
-
-    @GuardedBy("this")
-    private long resolvedDoubts;
-
-    /** The last of the doubts that a new link has raised, and not an audit. */
-    @GuardedBy("this")
-    private long doubtOfLink;
+    /** The number of connections so far. */
+@GuardedBy("this")
+private long connectionGeneration;
 
     @GuardedBy("this")
     private boolean isReadingDue;
 
-    private final AtomicBoolean isAuditDue = new AtomicBoolean();
+    @GuardedBy("this")
+private boolean isAuditDue;
 
-    /** The position at which the ledger began; -1 while it must begin anew. Used only by the task, as are the next fields. */
-    private long origin = -1;
+    /** The position at which the ledger began; empty while it must begin anew. Used only by the task, as are the next fields. */
+    private OptionalLong origin = OptionalLong.empty();
 
     /** The bytes of the last frame that the ledger has applied. */
     private byte @Nullable [] anchor;
@@ -109,7 +126,7 @@ public final class QueueReader implements LaneFollower {
                         message.bytes()),
                 runtime.nanoTime());
         synchronized (this) {
-            if (isLinked && waitingBytes + next.size() <= MOST_WAITING_BYTES) {
+            if (state != State.DISCONNECTED && waitingBytes + next.size() <= MOST_WAITING_BYTES) {
                 delivered.add(next);
                 waitingBytes += next.size();
             } else {
@@ -121,8 +138,7 @@ public final class QueueReader implements LaneFollower {
 
     @Override
     public synchronized void disconnected() {
-        isLinked = false;
-        doubts++;
+        state = State.DISCONNECTED;
         live.setListening(false);
         dropDelivered(Long.MAX_VALUE);
     }
@@ -130,8 +146,8 @@ public final class QueueReader implements LaneFollower {
     @Override
     public void granted() {
         synchronized (this) {
-            isLinked = true;
-            doubtOfLink = ++doubts;
+            state = State.CONNECTED;
+            connectionGeneration++;
         }
         checkEnd();
     }
@@ -159,19 +175,19 @@ public final class QueueReader implements LaneFollower {
 
     /** Returns the event that the ledger has the frame at a position, or that the log turned out not to have it. */
     CompletableFuture<Boolean> readUpTo(long position) {
-        Wish wish = new Wish(position, new CompletableFuture<>());
+        PositionWaiter waiter = new PositionWaiter(position, new CompletableFuture<>());
         synchronized (this) {
-            wishes.add(wish);
+            waiters.add(waiter);
         }
         task.request();
-        return wish.event();
+        return waiter.event();
     }
 
     /** Recomputes the ledger in the background, unless it began where the log does. Returns the event that this is done. */
     CompletableFuture<Boolean> audit() {
-        isAuditDue.set(true);
         synchronized (this) {
-            doubts++;
+            isAuditDue = true;
+state = state == State.FOLLOWING ? State.AUDITING : state;
         }
         return readUpTo(Long.MAX_VALUE);
     }
@@ -203,7 +219,7 @@ public final class QueueReader implements LaneFollower {
             apply(next.get().frame(), next.get().arrivedAt());
         }
         long position = live.position();
-        grant(wish -> wish.position() <= position || wish.event().isDone());
+        completeWaiters(waiter -> waiter.position() <= position || waiter.event().isDone());
         if (live.isClosed()) {
             close();
         } else if (needsReading(position)) {
@@ -219,7 +235,7 @@ public final class QueueReader implements LaneFollower {
     }
 
     private synchronized Optional<Delivered> nextDelivered(long position) {
-        if (isInDoubt() || origin < 0) {
+        if (!isFollowing() || origin.isEmpty()) {
             return Optional.empty();
         }
         dropDelivered(position);
@@ -229,13 +245,21 @@ public final class QueueReader implements LaneFollower {
     /** Returns whether a node must be asked. A frame that has just arrived has requested another run. */
     private synchronized boolean needsReading(long position) {
         return isReadingDue
-                || wishes.stream().anyMatch(wish -> wish.position() == Long.MAX_VALUE)
+                || waiters.stream().anyMatch(waiter -> waiter.position() == Long.MAX_VALUE)
                 || (nextDelivered(position).isEmpty()
-                        && (!delivered.isEmpty() || wishes.stream().anyMatch(wish -> wish.position() > position)));
+                        && (!delivered.isEmpty() || waiters.stream().anyMatch(waiter -> waiter.position() > position)));
     }
 
-    private synchronized boolean isInDoubt() {
-        return resolvedDoubts != doubts || !isLinked;
+    private synchronized boolean isFollowing() {
+return state == State.FOLLOWING;
+}
+
+private synchronized boolean isAuditDue() {
+return isAuditDue;
+}
+
+private boolean beganAfter(long position) {
+return origin.isPresent() && origin.getAsLong() > position;
     }
 
     private synchronized void dropDelivered(long upTo) {
@@ -244,23 +268,23 @@ public final class QueueReader implements LaneFollower {
         }
     }
 
-    private void grant(Predicate<Wish> isMet) {
-        List<Wish> met = new ArrayList<>();
+    private void completeWaiters(Predicate<PositionWaiter> isMet) {
+        List<PositionWaiter> met = new ArrayList<>();
         synchronized (this) {
-            wishes.removeIf(wish -> isMet.test(wish) && met.add(wish));
+            waiters.removeIf(waiter -> isMet.test(waiter) && met.add(waiter));
         }
-        met.forEach(wish -> wish.event().complete(true));
+        met.forEach(waiter -> waiter.event().complete(true));
     }
 
     private void read() {
-        long doubtsBefore;
+        long generation;
         long heardOf;
-        Set<Wish> wishesBefore;
+        Set<PositionWaiter> waitersBefore;
         synchronized (this) {
             isReadingDue = false;
-            doubtsBefore = doubts;
+            generation = connectionGeneration;
             heardOf = lastDelivered();
-            wishesBefore = Set.copyOf(wishes);
+            waitersBefore = Set.copyOf(waiters);
         }
         try {
             readToEnd();
@@ -274,12 +298,14 @@ public final class QueueReader implements LaneFollower {
         lateAnswers = 0;
         live.reachedEnd();
         synchronized (this) {
-            resolvedDoubts = doubtsBefore;
+            if (state != State.DISCONNECTED && connectionGeneration == generation) {
+state = isAuditDue ? State.AUDITING : State.FOLLOWING;
+}
             dropDelivered(heardOf);
-            live.setListening(!isInDoubt());
+            live.setListening(isFollowing());
         }
         live.wake();
-        grant(wishesBefore::contains);
+        completeWaiters(waitersBefore::contains);
     }
 
     private void allowForLateNode() {
@@ -289,18 +315,20 @@ public final class QueueReader implements LaneFollower {
     }
 
     private void readToEnd() {
-        if (isAuditDue.get()) {
-            if (origin > host.pages().range().beginning()) {
+        if (isAuditDue()) {
+            if (beganAfter(host.pages().range().beginning())) {
                 load(true);
             }
-            isAuditDue.set(false);
-        } else if (origin >= 0 && !isInDoubt() && host.pages().range().last() == live.position()) {
+            synchronized (this) {
+isAuditDue = false;
+}
+        } else if (origin.isPresent() && isFollowing() && host.pages().range().last() == live.position()) {
             return; // which spares the download of the anchor
-        } else if (anchor == null && origin > 0) {
-            origin = -1; // no frame can show that the log is still that of its checkpoint
+        } else if (anchor == null && beganAfter(0)) {
+            origin = OptionalLong.empty(); // no frame can show that the log is still that of its checkpoint
         }
-        if (origin < 0 || !readPages()) {
-            origin = -1;
+        if (origin.isEmpty() || !readPages()) {
+            origin = OptionalLong.empty();
             load(false);
             if (!readPages()) {
                 throw new UnreachableException("the log of the queue was trimmed while it was read");
@@ -310,7 +338,7 @@ public final class QueueReader implements LaneFollower {
 
     /**
      * Reads up to the present end, and returns false if the log does not continue the ledger. Each page begins with the anchor,
-     * since a process that was frozen during a restore may read before it notices the loss of its link.
+     * since a process that was frozen during a restore may read before it notices the loss of its connection.
      */
     private boolean readPages() {
         for (long end = Long.MAX_VALUE; live.position() < end && !live.isClosed(); ) {
@@ -321,7 +349,7 @@ public final class QueueReader implements LaneFollower {
                 allowForLateNode();
                 return false;
             }
-            if (checksAnchor && !beginsWithAnchor(page, position) && !isTrimmedOnSameLink(page, position)) {
+            if (checksAnchor && !beginsWithAnchor(page, position) && !isTrimmedOnSameConnection(page, position)) {
                 return false;
             }
             end = Math.min(end, page.last());
@@ -345,8 +373,8 @@ public final class QueueReader implements LaneFollower {
     }
 
     /** Returns whether only the anchor is gone. An audit must then keep the ledger, or it would adopt the checkpoint in question. */
-    private synchronized boolean isTrimmedOnSameLink(HistoryPage page, long position) {
-        return page.beginning() == position && isLinked && doubtOfLink <= resolvedDoubts;
+    private synchronized boolean isTrimmedOnSameConnection(HistoryPage page, long position) {
+        return page.beginning() == position && (state == State.FOLLOWING || state == State.AUDITING);
     }
 
     private boolean beginsWithAnchor(HistoryPage page, long position) {
@@ -380,7 +408,7 @@ public final class QueueReader implements LaneFollower {
     }
 
     private void begin(QueueLedger ledger, Optional<StoredCheckpoint> from, List<StoredCheckpoint> unreadable) {
-        origin = ledger.state().position();
+        origin = OptionalLong.of(ledger.state().position());
         anchor = null;
         live.replace(ledger, from, unreadable);
     }
@@ -392,7 +420,7 @@ public final class QueueReader implements LaneFollower {
                 refusal ->
                         host.reports().refused(refusal.reason(), frame.bytes(), String.valueOf(refusal.getMessage())));
         anchor = frame.bytes();
-        if (live.apply(frame, batch) == QueueLedger.Admission.OTHER_STATE && origin > 0) {
+        if (live.apply(frame, batch) == QueueLedger.Admission.OTHER_STATE && beganAfter(0)) {
             var unused = audit();
         }
     }
@@ -400,6 +428,6 @@ public final class QueueReader implements LaneFollower {
     /** Ends all waits. Call it after the ledger was closed. */
     public void close() {
         disconnected();
-        grant(any -> true);
+        completeWaiters(any -> true);
     }
 }
