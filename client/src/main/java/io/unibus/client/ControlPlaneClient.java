@@ -2,7 +2,7 @@ package io.unibus.client;
 
 import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.ControlPlane;
-import io.unibus.client.internal.http.FileStorage;
+import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryStorage;
 import io.unibus.client.internal.http.HttpQueueStorage;
@@ -482,8 +482,8 @@ public final class ControlPlaneClient {
         }
 
         @Override
-        public FileStorage files(RoomId room) {
-            return new FileStorage(http, room);
+        public HttpFileStorage files(RoomId room) {
+            return new HttpFileStorage(http, room);
         }
     }
 }

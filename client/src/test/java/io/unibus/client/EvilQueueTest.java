@@ -15,7 +15,7 @@ import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.WriterId;
@@ -149,7 +149,7 @@ final class EvilQueueTest {
     void memberCannotEndTheJobOfOthers() {
         JobHandle job = scene.submit(JOB.text("genuine"));
         scene.work(bob, MINUTE);
-        QueueId id = QueueId.parse(job.id());
+        BinaryId id = BinaryId.parse(job.id());
         append(frameOf(carol, new QueueRecord.Cancel(id), new QueueRecord.Done(id, 1, FORGED.content())));
 
         assertThat(job.await(LONG).text()).isEqualTo("genuine");
@@ -160,7 +160,7 @@ final class EvilQueueTest {
     void resultOfAStolenJobNamesItsAuthor() {
         JobHandle job = scene.submit(JOB);
         scene.work(bob, MINUTE);
-        QueueId id = QueueId.parse(job.id());
+        BinaryId id = BinaryId.parse(job.id());
         long lastBatch = replay.batchOf(
                         room.history().entries().get((int) room.history().last() - 1))
                 .number();

@@ -23,6 +23,7 @@ final class LayersTest {
     private static final List<String> LAYERS = List.of(
             "text",
             "runtime",
+            "codec.binary",
             "queue.record",
             "queue.ledger",
             "queue.cron",

@@ -1,11 +1,11 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ final class QueueJudge implements QueueReplay.Observer {
         }
     }
 
-    final Map<QueueId, Course> courses = new LinkedHashMap<>();
+    final Map<BinaryId, Course> courses = new LinkedHashMap<>();
     final List<Long> ticks = new ArrayList<>();
 
     /** The types of the records that had an effect, and the other verdicts. */
@@ -51,9 +51,9 @@ final class QueueJudge implements QueueReplay.Observer {
 
     private final List<String> broken;
     private final Duration maxAge;
-    private final Set<QueueId> records = new HashSet<>();
-    private final Map<QueueId, QueueRecord.Submit> schedules = new HashMap<>();
-    private final Map<QueueId, Course> keys = new HashMap<>();
+    private final Set<BinaryId> records = new HashSet<>();
+    private final Map<BinaryId, QueueRecord.Submit> schedules = new HashMap<>();
+    private final Map<BinaryId, Course> keys = new HashMap<>();
     private final Map<String, List<Course>> groups = new HashMap<>();
     private final Map<WriterId, Instant> heard = new HashMap<>();
 
@@ -88,7 +88,7 @@ final class QueueJudge implements QueueReplay.Observer {
         }
     }
 
-    private void requested(QueueRecord record, QueueId id, QueueBatch batch) {
+    private void requested(QueueRecord record, BinaryId id, QueueBatch batch) {
         if (record instanceof QueueRecord.Submit job) {
             add(id, job);
             job.terms()
@@ -110,7 +110,7 @@ final class QueueJudge implements QueueReplay.Observer {
         }
     }
 
-    private void add(QueueId id, QueueRecord.Submit job) {
+    private void add(BinaryId id, QueueRecord.Submit job) {
         check(courses.put(id, new Course(job)) == null, "a submission or a tick has made two jobs");
         open(courseOf(id));
     }
@@ -148,7 +148,7 @@ final class QueueJudge implements QueueReplay.Observer {
         }
     }
 
-    private void endIfListed(QueueId id, QueueRecord record, StoredFrame frame, QueueLedger.FrameEffect effect) {
+    private void endIfListed(BinaryId id, QueueRecord record, StoredFrame frame, QueueLedger.FrameEffect effect) {
         Course course = courseOf(id);
         effect.ended().stream()
                 .filter(job -> job.id().equals(id) && course.holder.isEmpty())
@@ -166,7 +166,7 @@ final class QueueJudge implements QueueReplay.Observer {
                 });
     }
 
-    private Course courseOf(QueueId job) {
+    private Course courseOf(BinaryId job) {
         return Objects.requireNonNull(courses.get(job));
     }
 

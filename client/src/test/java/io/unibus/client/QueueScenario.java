@@ -1,6 +1,6 @@
 package io.unibus.client;
 
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobQueue;
@@ -266,7 +266,7 @@ final class QueueScenario implements SeededScenario {
         check(accepted.outcome().isDone() || !accepted.run().isRunning(), id + " is still awaited");
         // A client may learn of the restore only when its own fault has ended.
         boolean mayPrecedeRestore = restoredAt > 0 && accepted.at() < restoredAt + LONGEST_FAULT.toNanos();
-        QueueJudge.Course course = judge.courses.get(QueueId.parse(id));
+        QueueJudge.Course course = judge.courses.get(BinaryId.parse(id));
         if (course == null) {
             check(mayPrecedeRestore && accepted.at() >= copiedAt, id + " was accepted and is lost");
             return;
@@ -341,7 +341,7 @@ final class QueueScenario implements SeededScenario {
 
     private QueueJudge.Course courseOf(QueueWorkload.Start start) {
         return Objects.requireNonNull(
-                judge.courses.get(QueueId.parse(start.job().id())), "a job ran that the log does not have");
+                judge.courses.get(BinaryId.parse(start.job().id())), "a job ran that the log does not have");
     }
 
     private void check(boolean holds, String otherwise) {

@@ -2,8 +2,8 @@ package io.unibus.client;
 
 import io.unibus.client.FakeRoutes.Answer;
 import io.unibus.client.FakeRoutes.Request;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
@@ -82,7 +82,7 @@ final class SimulatedQueue {
                 new Answer(200, CheckpointUpload.MEDIA_TYPE, bytes),
                 Map.of(
                         CheckpointUpload.ID_HEADER,
-                        QueueId.digestOf(bytes),
+                        BinaryId.digestOf(bytes),
                         CheckpointUpload.SIZE_HEADER,
                         bytes.length));
     }

@@ -4,7 +4,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.Receipt;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
-import io.unibus.client.internal.http.FileStorage;
+import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.frame.FrameMessage;
 import java.util.Optional;
@@ -23,7 +23,7 @@ public record FileContext(
         ClientRuntime runtime,
         RoomEpochs epochs,
         EncryptedRoomCodec.FrameSigner signer,
-        FileStorage storage,
+        HttpFileStorage storage,
         BooleanSupplier maySeal,
         Function<FrameMessage, CompletableFuture<Receipt>> publish,
         Supplier<Optional<ClientException>> closeReason) {}

@@ -1,9 +1,9 @@
 package io.unibus.client.internal.file;
 
 import io.unibus.client.file.FileUpload;
-import io.unibus.client.internal.queue.record.QueueId;
-import io.unibus.client.internal.queue.record.QueueInput;
-import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
@@ -39,7 +39,7 @@ record FileDescriptor(String name, MessageType type, long size, byte[] root, byt
     }
 
     static FileDescriptor decode(byte[] bytes) {
-        QueueInput in = new QueueInput(ByteBuffer.wrap(bytes));
+        BinaryInput in = new BinaryInput(ByteBuffer.wrap(bytes));
         FileDescriptor descriptor =
                 new FileDescriptor(in.text(), new MessageType(in.text()), in.number(), in.bytes(), in.bytes());
         in.requireEnd();
@@ -47,7 +47,7 @@ record FileDescriptor(String name, MessageType type, long size, byte[] root, byt
     }
 
     byte[] encode() {
-        return new QueueOutput()
+        return new BinaryOutput()
                 .text(name)
                 .text(type.value())
                 .number(size)
@@ -58,13 +58,13 @@ record FileDescriptor(String name, MessageType type, long size, byte[] root, byt
 
     /** Returns the id, which fits no other descriptor, room or sender. */
     FileId idIn(RoomId room, Endpoint sender) {
-        byte[] named = new QueueOutput()
+        byte[] named = new BinaryOutput()
                 .text("unibus file v1")
                 .text(room.value())
                 .endpoint(sender)
                 .raw(encode())
                 .toBytes();
-        return new FileId(QueueId.digestOf(named).toString());
+        return new FileId(BinaryId.digestOf(named).toString());
     }
 
     FileDescriptor withKey(byte[] other) {

@@ -3,7 +3,7 @@ package io.unibus.client.internal.file;
 import io.unibus.client.ProblemException;
 import io.unibus.client.file.FileProgress;
 import io.unibus.client.file.StoredFile;
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.text.LocalFiles;
@@ -37,7 +37,7 @@ final class FileSaver {
         String key = file.id() + path.getFileName();
         Path part = Objects.requireNonNull(path.toAbsolutePath().getParent())
                 .toRealPath()
-                .resolve(".unibus-" + QueueId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
+                .resolve(".unibus-" + BinaryId.digestOf(key.getBytes(StandardCharsets.UTF_8)) + ".part");
         Optional<Set<PosixFilePermission>> mode = Files.exists(path) && DurableFiles.isPosix(path)
                 ? Optional.of(Files.getPosixFilePermissions(path))
                 : Optional.empty();

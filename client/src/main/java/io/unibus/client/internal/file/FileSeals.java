@@ -3,7 +3,7 @@ package io.unibus.client.internal.file;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
-import io.unibus.client.internal.queue.log.QueueFrames;
+import io.unibus.client.internal.queue.log.QueueFrameOpener;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.frame.FrameHeader;
@@ -26,11 +26,11 @@ final class FileSeals implements AutoCloseable {
     record Opened(FileId id, FileDescriptor descriptor, StoredFile file) {}
 
     private final FileContext room;
-    private final QueueFrames frames;
+    private final QueueFrameOpener frames;
 
     FileSeals(FileContext room) {
         this.room = room;
-        this.frames = new QueueFrames(room.epochs());
+        this.frames = new QueueFrameOpener(room.epochs());
     }
 
     SealedDescriptor seal(FileDescriptor descriptor) {

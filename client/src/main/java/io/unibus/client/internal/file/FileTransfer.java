@@ -3,8 +3,8 @@ package io.unibus.client.internal.file;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
-import io.unibus.client.internal.http.FileStorage;
-import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.http.HttpFileStorage;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.RetryBackoff;
@@ -43,7 +43,7 @@ final class FileTransfer implements AutoCloseable {
     }
 
     /** Makes a request on this thread. */
-    <T> T ask(Function<FileStorage, T> request) {
+    <T> T ask(Function<HttpFileStorage, T> request) {
         RetryBackoff backoff = new RetryBackoff(CHECK_INTERVAL, runtime::jitter);
         OptionalLong failingSince = OptionalLong.empty();
         while (true) {
@@ -64,7 +64,7 @@ final class FileTransfer implements AutoCloseable {
     }
 
     /** Makes a request without an answer, like {@link #ask}. */
-    void tell(Consumer<FileStorage> request) {
+    void tell(Consumer<HttpFileStorage> request) {
         var unused = ask(storage -> {
             request.accept(storage);
             return true;
@@ -102,7 +102,7 @@ final class FileTransfer implements AutoCloseable {
         do {
             requireRunning();
         } while (!runtime.await(inFlight.element(), CHECK_INTERVAL));
-        byte[] plain = JobWaits.valueOf(inFlight.element());
+        byte[] plain = BoundedWaits.valueOf(inFlight.element());
         var unused = inFlight.remove();
         return plain;
     }

@@ -1,7 +1,7 @@
 package io.unibus.client.internal.file;
 
 import io.unibus.client.file.FileUpload;
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
@@ -46,7 +46,7 @@ final class UploadJournal implements AutoCloseable {
         Path directory = Files.createDirectories(upload.journal().get());
         deleteBefore(now.minus(LIFETIME), directory);
         Path file = directory.resolve(
-                room + "." + QueueId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)) + SUFFIX);
+                room + "." + BinaryId.digestOf(upload.name().getBytes(StandardCharsets.UTF_8)) + SUFFIX);
         return WorkFiles.lock(file, Optional.of(PosixFilePermissions.fromString("rw-------")))
                 .map(channel -> new UploadJournal(file, channel));
     }

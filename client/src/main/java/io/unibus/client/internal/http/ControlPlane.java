@@ -39,5 +39,5 @@ public interface ControlPlane {
     QueueStorage queue(RoomId room);
 
     /** Returns the storage of a room's files, without a request. */
-    FileStorage files(RoomId room);
+    HttpFileStorage files(RoomId room);
 }

@@ -1,8 +1,14 @@
 package io.unibus.client.internal.job;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
+import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.job.JobHandle;
+import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobResult;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -12,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** The futures of those who wait for results, by job. Thread-safe; it completes none under its lock. */
 public final class ResultWaiters<K> {
@@ -68,5 +75,31 @@ public final class ResultWaiters<K> {
             left = List.copyOf(incomplete);
         }
         left.forEach(result -> result.completeExceptionally(reason));
+    }
+
+    /** Implements {@link JobHandle#await}. The limit is for the job's end, and not for the download of its result. */
+    public static JobResult awaitResult(
+            ClientRuntime runtime, JobHandle job, Duration limit, BooleanSupplier isReading) {
+        CompletableFuture<JobResult> result = job.result();
+        try {
+            if (!runtime.await(result, limit.compareTo(BoundedWaits.FOR_EVER) < 0 ? limit : BoundedWaits.FOR_EVER)) {
+                requireOver(job.info());
+            }
+            return BoundedWaits.awaitRead(runtime, result, "the result of job " + job.id(), isReading);
+        } finally {
+            result.cancel(false);
+        }
+    }
+
+    private static void requireOver(JobInfo job) {
+        if (job.state() == JobInfo.State.WAITING || job.state() == JobInfo.State.RUNNING) {
+            String attempt = job.state() == JobInfo.State.RUNNING
+                    ? "it is in attempt " + job.attempts()
+                    : "it waits for attempt " + (job.attempts() + 1);
+            throw new CallException(
+                    CallException.DEADLINE,
+                    "job " + job.id() + " has no result yet, and stays in the queue: "
+                            + (job.worker().isEmpty() ? "no worker of " + job.service() + " has taken it" : attempt));
+        }
     }
 }

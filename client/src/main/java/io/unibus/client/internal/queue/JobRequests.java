@@ -1,10 +1,10 @@
 package io.unibus.client.internal.queue;
 
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.queue.log.QueueFiles;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobRequest;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,7 +44,7 @@ final class JobRequests {
     static JobRequest fromRecord(QueueRecord.Submit record, QueueFiles files) {
         JobTerms terms = record.terms();
         JobRequest request = JobRequest.to(terms.service())
-                .content(files.contentOf(record.content(), JobWaits.PATIENCE))
+                .content(files.contentOf(record.content(), BoundedWaits.PATIENCE))
                 .lease(Duration.ofMillis(terms.leaseMillis()))
                 .attempts(terms.attempts())
                 .priority(terms.priority())

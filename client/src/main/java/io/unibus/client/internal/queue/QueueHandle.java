@@ -2,12 +2,13 @@ package io.unibus.client.internal.queue;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
-import io.unibus.client.internal.job.JobWaits;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
@@ -22,7 +23,7 @@ final class QueueHandle implements JobHandle {
     private final QueueLog log;
     private final QueueResults results;
     private final QueueViews views;
-    private final QueueId id;
+    private final BinaryId id;
     private final boolean isDuplicate;
     private final LiveLedger live;
 
@@ -98,7 +99,7 @@ final class QueueHandle implements JobHandle {
         if (known.source().record().position() == 0) {
             return Optional.empty();
         }
-        return JobWaits.awaitRead(
+        return BoundedWaits.awaitRead(
                         log.host().runtime(),
                         log.records().read(known.source().record()),
                         "job " + id,
@@ -109,7 +110,7 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public JobResult await(Duration limit) {
-        return JobWaits.awaitResult(log.host().runtime(), this, limit, results::isReading);
+        return ResultWaiters.awaitResult(log.host().runtime(), this, limit, results::isReading);
     }
 
     @Override

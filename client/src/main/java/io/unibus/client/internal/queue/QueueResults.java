@@ -2,8 +2,8 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
@@ -13,8 +13,8 @@ import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.client.job.JobResult;
@@ -32,7 +32,7 @@ final class QueueResults implements LedgerObserver {
     private final LiveLedger live;
     private final Executor executor;
     private final SerialTask search;
-    private final ResultWaiters<QueueId> waiters = new ResultWaiters<>();
+    private final ResultWaiters<BinaryId> waiters = new ResultWaiters<>();
 
     QueueResults(QueueLog log) {
         this.log = log;
@@ -82,7 +82,7 @@ final class QueueResults implements LedgerObserver {
         waiters.jobs().forEach(this::resolve);
     }
 
-    private void resolve(QueueId id) {
+    private void resolve(BinaryId id) {
         LedgerJob job = log.ended().known(id).orElse(null);
         if (job == null) {
             search.request();
@@ -95,7 +95,7 @@ final class QueueResults implements LedgerObserver {
 
     /** Looks for the awaited jobs whose end this client has not read. */
     private void search() {
-        Set<QueueId> lost =
+        Set<BinaryId> lost =
                 waiters.jobs().stream().filter(this::isLost).collect(Collectors.toCollection(LinkedHashSet::new));
         List<LedgerJob> found = log.ended().latest(job -> lost.contains(job.id()), lost.size(), lost.size());
         synchronized (live) {
@@ -104,7 +104,7 @@ final class QueueResults implements LedgerObserver {
         }
     }
 
-    private boolean isLost(QueueId id) {
+    private boolean isLost(BinaryId id) {
         synchronized (live) {
             return live.isCurrent() && log.ended().known(id).isEmpty();
         }
@@ -125,7 +125,7 @@ final class QueueResults implements LedgerObserver {
             var unusedToo = read.whenCompleteAsync(
                     (found, failure) -> {
                         try {
-                            result.complete(toResult(job, JobWaits.valueOf(read)));
+                            result.complete(toResult(job, BoundedWaits.valueOf(read)));
                         } catch (RuntimeException e) {
                             result.completeExceptionally(e);
                         }
@@ -139,12 +139,12 @@ final class QueueResults implements LedgerObserver {
                 && found.get().record() instanceof QueueRecord.Done done
                 && done.job().equals(job.id())) {
             return new JobResult(
-                    found.get().sender(), job.attempts(), log.files().contentOf(done.result(), JobWaits.PATIENCE));
+                    found.get().sender(), job.attempts(), log.files().contentOf(done.result(), BoundedWaits.PATIENCE));
         }
         throw trimmed(job);
     }
 
-    private void fail(QueueId job, CallException error) {
+    private void fail(BinaryId job, CallException error) {
         waiters.take(job).forEach(result -> executor.execute(() -> result.completeExceptionally(error)));
     }
 
@@ -155,7 +155,7 @@ final class QueueResults implements LedgerObserver {
                         + " is done, but the queue no longer has its result: read results sooner, or use a larger queue");
     }
 
-    private static CallException expired(QueueId job) {
+    private static CallException expired(BinaryId job) {
         return new CallException(
                 CallException.EXPIRED,
                 "the queue no longer has job " + job

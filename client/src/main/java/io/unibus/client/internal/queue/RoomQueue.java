@@ -5,8 +5,8 @@ import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.JobEngine;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -19,19 +19,19 @@ import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueCheckpoints;
 import io.unibus.client.internal.queue.log.QueueFiles;
-import io.unibus.client.internal.queue.log.QueueFrames;
+import io.unibus.client.internal.queue.log.QueueFrameOpener;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueReader;
 import io.unibus.client.internal.queue.log.QueueWriter;
 import io.unibus.client.internal.queue.record.QueueContent;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.worker.LeaseWatch;
 import io.unibus.client.internal.queue.worker.QueueWorkers;
 import io.unibus.client.internal.queue.worker.ScheduleTicker;
 import io.unibus.client.internal.receive.LaneFollower;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.BulkSubmitException;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
@@ -60,14 +60,14 @@ public final class RoomQueue implements JobEngine {
 
     private final QueueLog log;
     private final LiveLedger live;
-    private final QueueFrames frames;
+    private final QueueFrameOpener frames;
     private final CheckpointKeeper keeper;
     private final QueueWorkers workers;
     private final QueueResults results;
     private final QueueViews views;
 
     public RoomQueue(QueueHost host) {
-        this.frames = new QueueFrames(host.epochs());
+        this.frames = new QueueFrameOpener(host.epochs());
         QueueCheckpoints checkpoints = new QueueCheckpoints(host, frames);
         this.live = new LiveLedger(host, checkpoints);
         QueueReader reader = new QueueReader(host, live, frames, checkpoints);
@@ -158,7 +158,7 @@ public final class RoomQueue implements JobEngine {
 
     /** Returns the record of a job, after it has uploaded a large content. */
     private QueueRecord.Submit recordOf(JobRequest request) {
-        QueueContent content = log.files().store(request.content(), JobWaits.PATIENCE);
+        QueueContent content = log.files().store(request.content(), BoundedWaits.PATIENCE);
         return JobRequests.toRecord(request, content, log.host().runtime().instant());
     }
 
@@ -200,13 +200,13 @@ public final class RoomQueue implements JobEngine {
 
     private JobHandle handleOf(JobRequest request, PendingWrite.Effect effect) {
         boolean isNew = QueueRefusals.isApplied(log, effect.verdict());
-        QueueId id = effect.verdict().jobs().get(0);
+        BinaryId id = effect.verdict().jobs().get(0);
         LedgerJob job = effect.job().orElseGet(() -> doneJob(id, request));
         return new QueueHandle(log, results, views, job, !isNew);
     }
 
     /** Finds the done job that a submission has repeated. It does not fail, since the other jobs of its batch are stored. */
-    private LedgerJob doneJob(QueueId id, JobRequest request) {
+    private LedgerJob doneJob(BinaryId id, JobRequest request) {
         try {
             return log.ended().find(id).orElseGet(() -> {
                 LedgerJob trimmed = outlineOf(id, request);
@@ -218,7 +218,7 @@ public final class RoomQueue implements JobEngine {
         }
     }
 
-    private LedgerJob outlineOf(QueueId id, JobRequest request) {
+    private LedgerJob outlineOf(BinaryId id, JobRequest request) {
         synchronized (live) {
             DoneJob done = live.state()
                     .doneJob(id)
@@ -240,13 +240,13 @@ public final class RoomQueue implements JobEngine {
             return Optional.empty();
         }
         Optional<LedgerJob> job =
-                digits.length() == QueueId.DIGITS ? find(QueueId.parse(digits)) : findByPrefix(digits);
+                digits.length() == BinaryId.DIGITS ? find(BinaryId.parse(digits)) : findByPrefix(digits);
         synchronized (live) {
             return job.filter(views::isKept).map(found -> new QueueHandle(log, results, views, found, false));
         }
     }
 
-    private Optional<LedgerJob> find(QueueId id) {
+    private Optional<LedgerJob> find(BinaryId id) {
         return log.ended()
                 .known(id)
                 .or(() -> atEnd(state -> state.job(id)))
@@ -286,8 +286,8 @@ public final class RoomQueue implements JobEngine {
                 .map(views::detailsOf)
                 .toList()));
         if (phases.contains(JobPhase.DONE) || phases.contains(JobPhase.CANCELLED)) {
-            Set<QueueId> listed =
-                    found.stream().map(job -> QueueId.parse(job.info().id())).collect(Collectors.toSet());
+            Set<BinaryId> listed =
+                    found.stream().map(job -> BinaryId.parse(job.info().id())).collect(Collectors.toSet());
             int left = limit - found.size();
             log.ended()
                     .latest(matches.and(job -> !listed.contains(job.id())), left, left)
@@ -311,7 +311,7 @@ public final class RoomQueue implements JobEngine {
         Instant first = CronLine.parse(QueueLimits.requireName("cron", cron), zone.getId())
                 .after(now)
                 .orElseThrow(() -> new MalformedException("cron", "the line never ticks again"));
-        QueueContent content = log.files().store(request.content(), JobWaits.PATIENCE);
+        QueueContent content = log.files().store(request.content(), BoundedWaits.PATIENCE);
         QueueRecord.Schedule record = new QueueRecord.Schedule(
                 name, cron, zone.getId(), JobRequests.toRecord(request.at(first), content, now));
         boolean unused = QueueRefusals.isApplied(log, write(record, content).verdict());

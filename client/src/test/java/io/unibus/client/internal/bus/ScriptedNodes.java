@@ -2,7 +2,7 @@ package io.unibus.client.internal.bus;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.http.ControlPlane;
-import io.unibus.client.internal.http.FileStorage;
+import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.protocol.BusNode;
@@ -121,7 +121,7 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     }
 
     @Override
-    public FileStorage files(RoomId room) {
+    public HttpFileStorage files(RoomId room) {
         throw new UnsupportedOperationException("these nodes have no files");
     }
 }

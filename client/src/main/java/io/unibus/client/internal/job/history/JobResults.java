@@ -3,7 +3,6 @@ package io.unibus.client.internal.job.history;
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.call.CallPart;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobHandle;
@@ -135,7 +134,7 @@ final class JobResults {
 
         @Override
         public JobResult await(Duration limit) {
-            return JobWaits.awaitResult(runtime, this, limit, records::isReading);
+            return ResultWaiters.awaitResult(runtime, this, limit, records::isReading);
         }
 
         @Override

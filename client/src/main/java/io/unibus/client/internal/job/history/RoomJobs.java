@@ -7,10 +7,10 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.job.JobEngine;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.HistoryFollower;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
@@ -185,17 +185,17 @@ public final class RoomJobs implements JobEngine {
         Optional<JobEntry.Key> key =
                 request.key().map(name -> new JobEntry.Key(parts.signer().endpoint(), request.service(), name));
         if (key.flatMap(this::submissionOf).isEmpty() && (key.isPresent() || !isCurrent())) {
-            history.awaitEnd(JobWaits.PATIENCE);
+            history.awaitEnd(BoundedWaits.PATIENCE);
         }
         CompletableFuture<JobEntry> own = new CompletableFuture<>();
         Optional<CompletableFuture<JobEntry>> earlier = submitOnce(request, key, own);
         CompletableFuture<JobEntry> submission = earlier.orElse(own);
         int bytes = (int) request.content().size();
-        if (!JobWaits.awaitWrite(
+        if (!BoundedWaits.awaitWrite(
                 parts.runtime(), submission, bytes, () -> history.liveSince().isPresent())) {
             throw notConfirmed("no node has confirmed it, and this client goes on trying");
         }
-        return results.handleOf(JobWaits.valueOf(submission), earlier.isPresent());
+        return results.handleOf(BoundedWaits.valueOf(submission), earlier.isPresent());
     }
 
     /** Refuses what the records of a history cannot express. */
@@ -277,7 +277,7 @@ public final class RoomJobs implements JobEngine {
     @Override
     public Optional<JobHandle> find(String id) {
         if (!isCurrent() || findRead(id).isEmpty()) {
-            history.awaitEnd(JobWaits.PATIENCE);
+            history.awaitEnd(BoundedWaits.PATIENCE);
         }
         return findRead(id).map(job -> results.handleOf(job, false));
     }
@@ -290,7 +290,7 @@ public final class RoomJobs implements JobEngine {
 
     @Override
     public List<JobInfo> list() {
-        history.awaitEnd(JobWaits.PATIENCE);
+        history.awaitEnd(BoundedWaits.PATIENCE);
         synchronized (ledger) {
             return ledger.all().stream().map(JobEntry::info).toList();
         }

@@ -1,8 +1,8 @@
 package io.unibus.client.internal.queue.ledger;
 
 import io.unibus.client.CallException;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
@@ -29,7 +29,7 @@ final class AttemptRules {
         this.charge = charge;
     }
 
-    RecordVerdict apply(QueueRecord.OfAttempt record, QueueId id) {
+    RecordVerdict apply(QueueRecord.OfAttempt record, BinaryId id) {
         LedgerJob job = state.jobs.get(record.job());
         if (job == null || job.status != LedgerJob.Status.RUNNING || job.token != record.token()) {
             return RecordVerdict.IGNORED;
@@ -118,7 +118,7 @@ final class AttemptRules {
         end(job, LedgerJob.Status.DONE, "").doneTotal++;
         job.result = Optional.of(result);
         state.drop(job);
-        Optional<QueueId> key = job.key();
+        Optional<BinaryId> key = job.key();
         if (key.isPresent() || result.file().isPresent()) {
             state.add(new DoneJob(job.id(), key, result.file(), state.position, now));
         }

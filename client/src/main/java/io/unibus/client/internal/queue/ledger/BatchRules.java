@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRole;
@@ -53,7 +53,7 @@ final class BatchRules {
         return attempts.ended;
     }
 
-    private RecordVerdict apply(QueueRecord record, QueueId id) {
+    private RecordVerdict apply(QueueRecord record, BinaryId id) {
         if (record instanceof QueueRecord.Submit job) {
             return submit(job, id);
         } else if (record instanceof QueueRecord.Take take) {
@@ -77,18 +77,18 @@ final class BatchRules {
                 "the ledger has no rule for " + record.getClass().getSimpleName());
     }
 
-    private JobSource sourceOf(QueueRecord.Submit job, QueueId id) {
+    private JobSource sourceOf(QueueRecord.Submit job, BinaryId id) {
         return new JobSource(
                 sender,
                 job.terms(),
                 new RecordRef(id, state.position, job.content().file()));
     }
 
-    private RecordVerdict submit(QueueRecord.Submit record, QueueId id) {
+    private RecordVerdict submit(QueueRecord.Submit record, BinaryId id) {
         LedgerJob job = new LedgerJob(id, sourceOf(record, id), "", batch.time());
-        Optional<QueueId> key = job.key();
+        Optional<BinaryId> key = job.key();
         key.map(state.keys::get).ifPresent(this::dropIfOld);
-        QueueId earlier = key.map(state.keys::get).orElse(id);
+        BinaryId earlier = key.map(state.keys::get).orElse(id);
         if (isKnown(earlier)) {
             return new RecordVerdict(RecordVerdict.Kind.DUPLICATE, List.of(earlier));
         }
@@ -96,7 +96,7 @@ final class BatchRules {
         return isFull ? RecordVerdict.FULL : new RecordVerdict(RecordVerdict.Kind.APPLIED, List.of(id));
     }
 
-    private boolean isKnown(QueueId job) {
+    private boolean isKnown(BinaryId job) {
         return state.jobs.containsKey(job) || state.done.containsKey(job);
     }
 
@@ -144,7 +144,7 @@ final class BatchRules {
         return RecordVerdict.APPLIED;
     }
 
-    private RecordVerdict schedule(QueueRecord.Schedule record, QueueId id) {
+    private RecordVerdict schedule(QueueRecord.Schedule record, BinaryId id) {
         Optional<LedgerSchedule> old = Optional.ofNullable(state.schedules.get(record.name()));
         if (old.isPresent() && !controls(old.get())) {
             return RecordVerdict.DENIED;
@@ -204,7 +204,7 @@ final class BatchRules {
         return RecordVerdict.APPLIED;
     }
 
-    private void dropIfOld(QueueId id) {
+    private void dropIfOld(BinaryId id) {
         state.job(id).filter(job -> !job.isOpen() && isOld(job.ended)).ifPresent(state::drop);
         state.doneJob(id).filter(job -> isOld(job.ended())).ifPresent(state::drop);
     }

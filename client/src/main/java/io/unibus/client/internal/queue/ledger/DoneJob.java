@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.ledger;
 
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import java.util.Optional;
 
 /** The key or the file of a job that is done, with the position and the time of its result. */
-public record DoneJob(QueueId id, Optional<QueueId> key, Optional<QueueId> file, long position, long ended) {}
+public record DoneJob(BinaryId id, Optional<BinaryId> key, Optional<BinaryId> file, long position, long ended) {}

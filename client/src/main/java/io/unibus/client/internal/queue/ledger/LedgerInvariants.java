@@ -1,6 +1,6 @@
 package io.unibus.client.internal.queue.ledger;
 
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -117,7 +117,7 @@ final class LedgerInvariants {
     }
 
     private void checkKeys() {
-        Map<QueueId, QueueId> keys = new HashMap<>();
+        Map<BinaryId, BinaryId> keys = new HashMap<>();
         state.jobs.values().forEach(job -> addKey(keys, job.key(), job.id()));
         state.done.values().forEach(job -> addKey(keys, job.key(), job.id()));
         check(keys.equals(state.keys), "the keys are not those of the jobs");
@@ -126,7 +126,7 @@ final class LedgerInvariants {
                 .forEach(schedule -> check(schedule.source().terms().key().isEmpty(), "a schedule has a key"));
     }
 
-    private void addKey(Map<QueueId, QueueId> keys, Optional<QueueId> key, QueueId job) {
+    private void addKey(Map<BinaryId, BinaryId> keys, Optional<BinaryId> key, BinaryId job) {
         check(key.isEmpty() || keys.put(key.get(), job) == null, "two jobs have one key");
     }
 

@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.JobTerms;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public final class LedgerJob {
         }
     }
 
-    private final QueueId id;
+    private final BinaryId id;
     private final JobSource source;
     private final String schedule;
     private final long submitted;
@@ -60,7 +60,7 @@ public final class LedgerJob {
     String code = "";
     Optional<RecordRef> result = Optional.empty();
 
-    LedgerJob(QueueId id, JobSource source, String schedule, long submitted) {
+    LedgerJob(BinaryId id, JobSource source, String schedule, long submitted) {
         this.id = id;
         this.source = source;
         this.schedule = schedule;
@@ -98,7 +98,7 @@ public final class LedgerJob {
                 + failures.stream().mapToInt(Failure::weight).sum();
     }
 
-    Optional<QueueId> key() {
+    Optional<BinaryId> key() {
         return terms().keyOf(source.submitter());
     }
 
@@ -129,7 +129,7 @@ public final class LedgerJob {
         return source.terms();
     }
 
-    public QueueId id() {
+    public BinaryId id() {
         return id;
     }
 

@@ -1,6 +1,6 @@
 package io.unibus.client.internal.queue.ledger;
 
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import java.util.ArrayList;
@@ -126,10 +126,10 @@ public final class LedgerService {
     }
 
     /** Gives jobs to a writer, and returns their ids. */
-    List<QueueId> take(QueueRecord.Take take, LedgerWriter writer, long now) {
+    List<BinaryId> take(QueueRecord.Take take, LedgerWriter writer, long now) {
         List<Backlog> allowed = allowedBy(take);
         allowed.forEach(backlog -> backlog.markReady(now));
-        List<QueueId> taken = new ArrayList<>();
+        List<BinaryId> taken = new ArrayList<>();
         for (long left = rate.allowance(take, now); left > 0 && !writer.isReserved(); left--) {
             LedgerJob job = next(allowed, writer).orElse(null);
             if (job == null) {

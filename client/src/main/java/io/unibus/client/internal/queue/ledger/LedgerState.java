@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.internal.queue.QueueSizes;
@@ -27,12 +27,12 @@ public final class LedgerState {
     final QueueSpace space;
 
     /** The open and failed jobs, oldest first. */
-    final Map<QueueId, LedgerJob> jobs = new LinkedHashMap<>();
+    final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
 
-    final Map<QueueId, DoneJob> done = new LinkedHashMap<>();
+    final Map<BinaryId, DoneJob> done = new LinkedHashMap<>();
 
     /** The ids of jobs by the ids of their keys. */
-    final Map<QueueId, QueueId> keys = new HashMap<>();
+    final Map<BinaryId, BinaryId> keys = new HashMap<>();
 
     final Map<String, LedgerService> services = new TreeMap<>();
     final Map<String, LedgerSchedule> schedules = new TreeMap<>();
@@ -132,7 +132,7 @@ public final class LedgerState {
     /** Returns the ids of the stored files that it needs, ascending. */
     public List<String> files() {
         Set<String> files = new TreeSet<>();
-        Consumer<Optional<QueueId>> add = file -> file.ifPresent(id -> files.add(id.toString()));
+        Consumer<Optional<BinaryId>> add = file -> file.ifPresent(id -> files.add(id.toString()));
         schedules
                 .values()
                 .forEach(schedule -> add.accept(schedule.source().record().file()));
@@ -183,11 +183,11 @@ public final class LedgerState {
         return Collections.unmodifiableCollection(jobs.values());
     }
 
-    public Optional<LedgerJob> job(QueueId id) {
+    public Optional<LedgerJob> job(BinaryId id) {
         return Optional.ofNullable(jobs.get(id));
     }
 
-    public Optional<DoneJob> doneJob(QueueId id) {
+    public Optional<DoneJob> doneJob(BinaryId id) {
         return Optional.ofNullable(done.get(id));
     }
 

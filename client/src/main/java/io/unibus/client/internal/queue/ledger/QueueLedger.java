@@ -1,8 +1,8 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
@@ -79,7 +79,7 @@ public final class QueueLedger {
      */
     public static QueueLedger decode(HistoryPolicy policy, MemberRoles members, byte[] encoded) {
         LedgerState state = StateDecoder.decode(policy, encoded);
-        state.cuts.add(new QueueCut(state.position, QueueId.digestOf(encoded)));
+        state.cuts.add(new QueueCut(state.position, BinaryId.digestOf(encoded)));
         return new QueueLedger(state, members);
     }
 
@@ -143,7 +143,7 @@ public final class QueueLedger {
         state.writers.values().removeIf(writer -> writer.held().isEmpty() && writer.lastPosition <= oldest);
         byte[] encoded = StateEncoder.encode(state);
         String digest = hexDigestOf(encoded);
-        state.cuts.add(new QueueCut(state.position, QueueId.parse(digest)));
+        state.cuts.add(new QueueCut(state.position, BinaryId.parse(digest)));
         chargesSinceCut = 0;
         effort = 0;
         return new LedgerSnapshot(

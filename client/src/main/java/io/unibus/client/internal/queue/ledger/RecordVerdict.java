@@ -1,6 +1,6 @@
 package io.unibus.client.internal.queue.ledger;
 
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import java.util.List;
 
 /**
@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param jobs the job that a submission has added or repeats, or those that a take has got
  */
-public record RecordVerdict(Kind kind, List<QueueId> jobs) {
+public record RecordVerdict(Kind kind, List<BinaryId> jobs) {
     static final RecordVerdict APPLIED = new RecordVerdict(Kind.APPLIED, List.of());
     static final RecordVerdict IGNORED = new RecordVerdict(Kind.IGNORED, List.of());
     static final RecordVerdict FULL = new RecordVerdict(Kind.FULL, List.of());

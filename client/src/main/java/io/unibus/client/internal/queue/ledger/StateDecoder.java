@@ -1,8 +1,8 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueInput;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
@@ -20,14 +20,14 @@ import java.util.function.Supplier;
 
 /** Decodes the state of a ledger. A member may have made it up, so it refuses what the rules could not work on. */
 final class StateDecoder {
-    private final QueueInput in;
+    private final BinaryInput in;
     private final LedgerState state;
     private final List<Endpoint> endpoints = new ArrayList<>();
     private final List<String> services = new ArrayList<>();
     private final Map<Long, Integer> charges = new HashMap<>();
 
     private StateDecoder(HistoryPolicy policy, byte[] bytes) {
-        this.in = new QueueInput(ByteBuffer.wrap(bytes));
+        this.in = new BinaryInput(ByteBuffer.wrap(bytes));
         this.state = new LedgerState(policy);
     }
 
@@ -55,7 +55,7 @@ final class StateDecoder {
 
     private static void require(boolean condition, String otherwise) {
         if (!condition) {
-            throw QueueInput.malformed(otherwise);
+            throw BinaryInput.malformed(otherwise);
         }
     }
 

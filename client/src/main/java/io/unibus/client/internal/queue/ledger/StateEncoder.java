@@ -1,6 +1,6 @@
 package io.unibus.client.internal.queue.ledger;
 
-import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.Endpoint;
 import java.util.HashMap;
@@ -14,7 +14,7 @@ final class StateEncoder {
     static final List<LedgerJob.Status> STATUS_CODES =
             List.of(LedgerJob.Status.WAITING, LedgerJob.Status.RUNNING, LedgerJob.Status.FAILED);
 
-    private final QueueOutput out = new QueueOutput();
+    private final BinaryOutput out = new BinaryOutput();
     private final Map<Endpoint, Integer> endpoints = new HashMap<>();
     private final Map<String, Integer> services = new HashMap<>();
 

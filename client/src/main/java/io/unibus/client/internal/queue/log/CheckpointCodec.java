@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.log;
 
-import io.unibus.client.internal.queue.record.QueueInput;
-import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.frame.FrameHeader;
@@ -34,7 +34,7 @@ public final class CheckpointCodec {
 
     /** @param sealer of a new session */
     public static byte[] seal(byte[] state, FrameSealer sealer, Instant time, ChainState chain) {
-        QueueOutput sealed = new QueueOutput();
+        BinaryOutput sealed = new BinaryOutput();
         for (int from = 0; from < state.length; from += PART_BYTES) {
             byte[] part = Arrays.copyOfRange(state, from, Math.min(state.length, from + PART_BYTES));
             sealed.bytes(sealer.seal(List.of(FrameMessage.wrap(TYPE, part)), time, chain)
@@ -45,8 +45,8 @@ public final class CheckpointCodec {
 
     /** @throws MalformedException unless the frames are the first ones of one session, in their order */
     public static SignedState open(byte[] sealed, PartOpener opener) throws FrameRefusedException {
-        QueueInput in = new QueueInput(ByteBuffer.wrap(sealed));
-        QueueOutput state = new QueueOutput();
+        BinaryInput in = new BinaryInput(ByteBuffer.wrap(sealed));
+        BinaryOutput state = new BinaryOutput();
         List<FrameHeader> parts = new ArrayList<>();
         do {
             OpenedFrame part = opener.open(in.bytes());

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.DoneJob;
@@ -10,7 +11,6 @@ import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 public final class EndedJobs implements LedgerObserver {
     private final QueueHost host;
     private final LiveLedger live;
-    private final QueueFrames frames;
+    private final QueueFrameOpener frames;
     private final QueueCheckpoints checkpoints;
 
     /** The jobs that the ledger has ended, oldest first. */
@@ -49,7 +49,7 @@ public final class EndedJobs implements LedgerObserver {
     /** The position up to which the log was trimmed when a node was last asked. */
     private volatile long trimmedUpTo;
 
-    public EndedJobs(QueueHost host, LiveLedger live, QueueFrames frames, QueueCheckpoints checkpoints) {
+    public EndedJobs(QueueHost host, LiveLedger live, QueueFrameOpener frames, QueueCheckpoints checkpoints) {
         this.host = host;
         this.live = live;
         this.frames = frames;
@@ -86,7 +86,7 @@ public final class EndedJobs implements LedgerObserver {
     }
 
     /** Returns a job of the ledger or a remembered one, without asking a node. */
-    public Optional<LedgerJob> known(QueueId id) {
+    public Optional<LedgerJob> known(BinaryId id) {
         synchronized (live) {
             Optional<LedgerJob> ended = recent.find(id);
             Optional<LedgerJob> older = replayed.find(id);
@@ -102,7 +102,7 @@ public final class EndedJobs implements LedgerObserver {
     }
 
     /** Finds one job. If it has a key, the ledger knows where it ended. */
-    public Optional<LedgerJob> find(QueueId id) {
+    public Optional<LedgerJob> find(BinaryId id) {
         Optional<DoneJob> done;
         synchronized (live) {
             done = live.state().doneJob(id);
@@ -113,7 +113,7 @@ public final class EndedJobs implements LedgerObserver {
                         : search(id, done.map(DoneJob::position)));
     }
 
-    private Optional<LedgerJob> search(QueueId id, Optional<Long> position) {
+    private Optional<LedgerJob> search(BinaryId id, Optional<Long> position) {
         RememberedJobs around = new RememberedJobs();
         List<LedgerJob> found = new ArrayList<>();
         AtomicLong weightAfter = new AtomicLong();
@@ -140,7 +140,7 @@ public final class EndedJobs implements LedgerObserver {
      * @param enough the number at which no older part of the log is read
      */
     public List<LedgerJob> latest(Predicate<LedgerJob> kind, int enough, int limit) {
-        Map<QueueId, LedgerJob> found = new LinkedHashMap<>();
+        Map<BinaryId, LedgerJob> found = new LinkedHashMap<>();
         ArrayDeque<LedgerJob> part = new ArrayDeque<>();
         Consumer<LedgerJob> collect = job -> {
             if (kind.test(job) && !found.containsKey(job.id())) {

@@ -42,7 +42,7 @@ public final class FrameCache implements LedgerObserver {
 
     private final QueueHost host;
     private final LiveLedger live;
-    private final QueueFrames frames;
+    private final QueueFrameOpener frames;
     private final SerialTask task;
 
     @GuardedBy("live")
@@ -53,7 +53,7 @@ public final class FrameCache implements LedgerObserver {
 
     private volatile boolean hasFailed;
 
-    public FrameCache(QueueHost host, LiveLedger live, QueueFrames frames) {
+    public FrameCache(QueueHost host, LiveLedger live, QueueFrameOpener frames) {
         this.host = host;
         this.live = live;
         this.frames = frames;

@@ -26,10 +26,10 @@ public final class QueueCheckpoints {
     }
 
     private final QueueHost host;
-    private final QueueFrames frames;
+    private final QueueFrameOpener frames;
     private final AtomicInteger downloads = new AtomicInteger();
 
-    public QueueCheckpoints(QueueHost host, QueueFrames frames) {
+    public QueueCheckpoints(QueueHost host, QueueFrameOpener frames) {
         this.host = host;
         this.frames = frames;
     }

@@ -2,13 +2,13 @@ package io.unibus.client.internal.queue.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
-import io.unibus.client.internal.queue.record.QueueId;
-import io.unibus.client.internal.queue.record.QueueInput;
-import io.unibus.client.internal.queue.record.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.client.internal.runtime.ClientLog;
@@ -58,8 +58,8 @@ public final class QueueFiles implements LedgerObserver {
         }
         return new QueueContent(
                 content.type(),
-                new QueueOutput().number(content.size()).toBytes(),
-                Optional.of(QueueId.parse(host.files().hold(content, patience))));
+                new BinaryOutput().number(content.size()).toBytes(),
+                Optional.of(BinaryId.parse(host.files().hold(content, patience))));
     }
 
     /** Returns the content of a record for the program, without reading its file yet. */
@@ -68,7 +68,7 @@ public final class QueueFiles implements LedgerObserver {
             return JobContent.of(content.type(), content.bytes());
         }
         String id = content.file().get().toString();
-        long size = new QueueInput(ByteBuffer.wrap(content.bytes())).number();
+        long size = new BinaryInput(ByteBuffer.wrap(content.bytes())).number();
         return JobContent.stored(content.type(), size, id, () -> host.files().open(id, size, patience));
     }
 
@@ -90,7 +90,7 @@ public final class QueueFiles implements LedgerObserver {
         synchronized (live) {
             long position = frame.position();
             for (QueueRecord record : counted.map(QueueBatch::records).orElse(List.of())) {
-                String id = fileOf(record).map(QueueId::toString).orElse(null);
+                String id = fileOf(record).map(BinaryId::toString).orElse(null);
                 if (id != null
                         && named.add(id)
                         && counted.orElseThrow().writer().equals(self)) {
@@ -104,7 +104,7 @@ public final class QueueFiles implements LedgerObserver {
         }
     }
 
-    private static Optional<QueueId> fileOf(QueueRecord record) {
+    private static Optional<BinaryId> fileOf(QueueRecord record) {
         if (record instanceof QueueRecord.Submit job) {
             return job.content().file();
         }

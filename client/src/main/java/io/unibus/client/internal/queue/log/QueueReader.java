@@ -1,16 +1,15 @@
 package io.unibus.client.internal.queue.log;
 
-import java.util.OptionalLong;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.bus.BusMessage;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.receive.LaneFollower;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
@@ -20,9 +19,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -49,15 +48,15 @@ public final class QueueReader implements LaneFollower {
     private static final int FRAME_OVERHEAD = 128;
 
     private enum State {
-/** The bus delivers nothing. */
-DISCONNECTED,
-/** The connection is new, so the log may be another. Delivered frames wait. */
-CONNECTED,
-/** The log continues the ledger, which takes the frames that the bus delivers. */
-FOLLOWING,
-/** The log is the same, but the ledger may have begun at a false checkpoint. Delivered frames wait. */
-AUDITING
-}
+        /** The bus delivers nothing. */
+        DISCONNECTED,
+        /** The connection is new, so the log may be another. Delivered frames wait. */
+        CONNECTED,
+        /** The log continues the ledger, which takes the frames that the bus delivers. */
+        FOLLOWING,
+        /** The log is the same, but the ledger may have begun at a false checkpoint. Delivered frames wait. */
+        AUDITING
+    }
 
     private record Delivered(StoredFrame frame, long arrivedAt) {
         int size() {
@@ -71,7 +70,7 @@ AUDITING
     private final QueueHost host;
     private final ClientRuntime runtime;
     private final LiveLedger live;
-    private final QueueFrames frames;
+    private final QueueFrameOpener frames;
     private final QueueCheckpoints checkpoints;
     private final SerialTask task;
     private final SerialTask probe;
@@ -89,14 +88,14 @@ AUDITING
     private State state = State.DISCONNECTED;
 
     /** The number of connections so far. */
-@GuardedBy("this")
-private long connectionGeneration;
+    @GuardedBy("this")
+    private long connectionGeneration;
 
     @GuardedBy("this")
     private boolean isReadingDue;
 
     @GuardedBy("this")
-private boolean isAuditDue;
+    private boolean isAuditDue;
 
     /** The position at which the ledger began; empty while it must begin anew. Used only by the task, as are the next fields. */
     private OptionalLong origin = OptionalLong.empty();
@@ -106,7 +105,7 @@ private boolean isAuditDue;
 
     private int lateAnswers;
 
-    public QueueReader(QueueHost host, LiveLedger live, QueueFrames frames, QueueCheckpoints checkpoints) {
+    public QueueReader(QueueHost host, LiveLedger live, QueueFrameOpener frames, QueueCheckpoints checkpoints) {
         this.host = host;
         this.runtime = host.runtime();
         this.live = live;
@@ -187,7 +186,7 @@ private boolean isAuditDue;
     CompletableFuture<Boolean> audit() {
         synchronized (this) {
             isAuditDue = true;
-state = state == State.FOLLOWING ? State.AUDITING : state;
+            state = state == State.FOLLOWING ? State.AUDITING : state;
         }
         return readUpTo(Long.MAX_VALUE);
     }
@@ -200,7 +199,7 @@ state = state == State.FOLLOWING ? State.AUDITING : state;
     public void awaitEnd() {
         live.requireOpen();
         AtomicLong reached = new AtomicLong(live.position());
-        JobWaits.awaitRead(
+        BoundedWaits.awaitRead(
                 runtime,
                 readUpTo(Long.MAX_VALUE),
                 "queue " + host.epochs().room(),
@@ -219,7 +218,8 @@ state = state == State.FOLLOWING ? State.AUDITING : state;
             apply(next.get().frame(), next.get().arrivedAt());
         }
         long position = live.position();
-        completeWaiters(waiter -> waiter.position() <= position || waiter.event().isDone());
+        completeWaiters(
+                waiter -> waiter.position() <= position || waiter.event().isDone());
         if (live.isClosed()) {
             close();
         } else if (needsReading(position)) {
@@ -251,15 +251,15 @@ state = state == State.FOLLOWING ? State.AUDITING : state;
     }
 
     private synchronized boolean isFollowing() {
-return state == State.FOLLOWING;
-}
+        return state == State.FOLLOWING;
+    }
 
-private synchronized boolean isAuditDue() {
-return isAuditDue;
-}
+    private synchronized boolean isAuditDue() {
+        return isAuditDue;
+    }
 
-private boolean beganAfter(long position) {
-return origin.isPresent() && origin.getAsLong() > position;
+    private boolean beganAfter(long position) {
+        return origin.isPresent() && origin.getAsLong() > position;
     }
 
     private synchronized void dropDelivered(long upTo) {
@@ -299,8 +299,8 @@ return origin.isPresent() && origin.getAsLong() > position;
         live.reachedEnd();
         synchronized (this) {
             if (state != State.DISCONNECTED && connectionGeneration == generation) {
-state = isAuditDue ? State.AUDITING : State.FOLLOWING;
-}
+                state = isAuditDue ? State.AUDITING : State.FOLLOWING;
+            }
             dropDelivered(heardOf);
             live.setListening(isFollowing());
         }
@@ -320,8 +320,8 @@ state = isAuditDue ? State.AUDITING : State.FOLLOWING;
                 load(true);
             }
             synchronized (this) {
-isAuditDue = false;
-}
+                isAuditDue = false;
+            }
         } else if (origin.isPresent() && isFollowing() && host.pages().range().last() == live.position()) {
             return; // which spares the download of the anchor
         } else if (anchor == null && beganAfter(0)) {

@@ -7,7 +7,6 @@ import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.SealingException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.http.StoredFrame;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
@@ -15,6 +14,7 @@ import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueCut;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.RetryBackoff;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.time.Duration;
@@ -170,7 +170,7 @@ public final class QueueWriter implements LedgerObserver {
                 throw waiting.remove(write) ? e : unknown("no node has confirmed it, and this client goes on trying");
             }
         }
-        return JobWaits.valueOf(write.effects());
+        return BoundedWaits.valueOf(write.effects());
     }
 
     /** Waits for a write for as long as the batches ahead of it move. */
@@ -178,7 +178,7 @@ public final class QueueWriter implements LedgerObserver {
         long before;
         do {
             before = renewedAt();
-            if (JobWaits.awaitWrite(
+            if (BoundedWaits.awaitWrite(
                     host.runtime(), write.effects(), Math.max(write.size(), flightBytes()), live::isListening)) {
                 return true;
             }

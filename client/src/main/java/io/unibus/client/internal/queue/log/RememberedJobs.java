@@ -1,7 +1,7 @@
 package io.unibus.client.internal.queue.log;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
-import io.unibus.client.internal.queue.record.QueueId;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -13,7 +13,7 @@ final class RememberedJobs {
     /** About 20,000 jobs without steps and errors. */
     private static final long MOST_WEIGHT = 2 << 20;
 
-    private final Map<QueueId, LedgerJob> jobs = new LinkedHashMap<>();
+    private final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
     private long weight;
     private boolean isComplete = true;
 
@@ -39,7 +39,7 @@ final class RememberedJobs {
         return isComplete;
     }
 
-    Optional<LedgerJob> find(QueueId id) {
+    Optional<LedgerJob> find(BinaryId id) {
         return Optional.ofNullable(jobs.get(id));
     }
 

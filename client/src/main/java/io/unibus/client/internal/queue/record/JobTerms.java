@@ -1,5 +1,8 @@
 package io.unibus.client.internal.queue.record;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.MessageLimits;
@@ -23,13 +26,13 @@ public record JobTerms(String service, long leaseMillis, int attempts, int prior
     }
 
     /** Reads the values after the service. */
-    public static JobTerms read(String service, QueueInput in) {
+    public static JobTerms read(String service, BinaryInput in) {
         return new JobTerms(
                 service, in.number(), in.count(), in.count() - QueueLimits.MOST_PRIORITY, in.text(), in.text());
     }
 
     /** Writes the values after the service. */
-    public void write(QueueOutput out) {
+    public void write(BinaryOutput out) {
         out.number(leaseMillis)
                 .number(attempts)
                 .number((long) priority + QueueLimits.MOST_PRIORITY)
@@ -37,10 +40,10 @@ public record JobTerms(String service, long leaseMillis, int attempts, int prior
                 .text(group);
     }
 
-    public Optional<QueueId> keyOf(Endpoint submitter) {
+    public Optional<BinaryId> keyOf(Endpoint submitter) {
         return key.isEmpty()
                 ? Optional.empty()
-                : Optional.of(QueueId.digestOf(new QueueOutput()
+                : Optional.of(BinaryId.digestOf(new BinaryOutput()
                         .text("unibus queue key v1")
                         .endpoint(submitter)
                         .text(service)

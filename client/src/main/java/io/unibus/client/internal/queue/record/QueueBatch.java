@@ -1,5 +1,8 @@
 package io.unibus.client.internal.queue.record;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.frame.FrameMessage;
@@ -21,7 +24,7 @@ public record QueueBatch(
         long link,
         long time,
         List<QueueRecord> records,
-        List<QueueId> ids) {
+        List<BinaryId> ids) {
     public static final MessageType TYPE = new MessageType("unibus/queue");
     public static final int MOST_RECORDS = 1_024;
 
@@ -30,7 +33,7 @@ public record QueueBatch(
 
     /** Returns the message for records that {@link QueueRecordCodec} has encoded. */
     public static FrameMessage encode(WriterId writer, long number, QueueCut cut, List<byte[]> records) {
-        QueueOutput out = new QueueOutput()
+        BinaryOutput out = new BinaryOutput()
                 .number(writer.number())
                 .number(number)
                 .number(cut.position())
@@ -40,7 +43,7 @@ public record QueueBatch(
 
     /** @throws MalformedException when the message is no well-formed batch */
     public static QueueBatch decode(FrameMessage message, Endpoint sender, long link, long time) {
-        QueueInput in = new QueueInput(message.buffer());
+        BinaryInput in = new BinaryInput(message.buffer());
         WriterId writer = new WriterId(sender, in.number());
         long number = in.number();
         QueueCut cut = new QueueCut(in.number(), in.id());

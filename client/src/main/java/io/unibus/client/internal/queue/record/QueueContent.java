@@ -1,5 +1,8 @@
 package io.unibus.client.internal.queue.record;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import java.util.Optional;
@@ -10,7 +13,7 @@ import java.util.Optional;
  * @param file the stored file that holds the content; the bytes are then its size, as a number
  */
 @SuppressWarnings("ArrayRecordComponent")
-public record QueueContent(MessageType type, byte[] bytes, Optional<QueueId> file) {
+public record QueueContent(MessageType type, byte[] bytes, Optional<BinaryId> file) {
     public QueueContent {
         JobRecord.requireContent(bytes);
     }
@@ -19,11 +22,11 @@ public record QueueContent(MessageType type, byte[] bytes, Optional<QueueId> fil
         this(type, bytes, Optional.empty());
     }
 
-    static QueueContent read(QueueInput in) {
+    static QueueContent read(BinaryInput in) {
         return new QueueContent(new MessageType(in.text()), in.bytes(), in.optional(in::id));
     }
 
-    void write(QueueOutput out) {
+    void write(BinaryOutput out) {
         out.text(type.value()).bytes(bytes).optional(file, out::id);
     }
 }

@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.record;
 
 import io.unibus.client.ProblemException;
+import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.protocol.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -12,9 +13,6 @@ public final class QueueLimits {
     public static final int MOST_PROGRESS_BYTES = 256;
     public static final int MOST_PRIORITY = 1_000_000;
     public static final int MOST_RATE = 1_000_000;
-
-    /** The end of the year 9999, in milliseconds since 1970. */
-    public static final long LAST_TIME = 253_402_300_799_999L;
 
     private static final Duration LONGEST = Duration.ofDays(3_650);
     private static final Duration SHORTEST = Duration.ofMillis(1);
@@ -46,7 +44,7 @@ public final class QueueLimits {
     }
 
     public static Instant requireTime(Instant time) {
-        if (time.isBefore(Instant.EPOCH) || time.isAfter(Instant.ofEpochMilli(LAST_TIME))) {
+        if (time.isBefore(Instant.EPOCH) || time.isAfter(Instant.ofEpochMilli(BinaryInput.LAST_TIME))) {
             throw new MalformedException("time", "the time of a job lies in the years 1970 to 9999");
         }
         return time;

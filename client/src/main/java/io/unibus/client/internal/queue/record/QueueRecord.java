@@ -1,5 +1,8 @@
 package io.unibus.client.internal.queue.record;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.message.MessageLimits;
@@ -11,14 +14,14 @@ import java.util.Set;
 public sealed interface QueueRecord {
     /** A record about the attempt that has this token. */
     sealed interface OfAttempt extends QueueRecord {
-        QueueId job();
+        BinaryId job();
 
         long token();
     }
 
     /** A record that only the job's submitter and the room's owners may write. */
     sealed interface Control extends QueueRecord {
-        QueueId job();
+        BinaryId job();
     }
 
     /** A new job. A due time or a time limit of 0 means none. */
@@ -45,41 +48,41 @@ public sealed interface QueueRecord {
         }
     }
 
-    record Done(QueueId job, long token, QueueContent result) implements OfAttempt {}
+    record Done(BinaryId job, long token, QueueContent result) implements OfAttempt {}
 
     /** The error of an attempt, with the time of the next one. */
-    record Fail(QueueId job, long token, String code, String text, boolean isFinal, long due) implements OfAttempt {
+    record Fail(BinaryId job, long token, String code, String text, boolean isFinal, long due) implements OfAttempt {
         public Fail {
             MessageLimits.requireCode(code);
             if (text.length() > MessageLimits.MAX_TEXT_LENGTH) {
-                throw QueueInput.malformed("the text of an error is too long");
+                throw BinaryInput.malformed("the text of an error is too long");
             }
         }
     }
 
     /** The end of an attempt that does not count: a sleep or an orderly stop. */
-    record Release(QueueId job, long token, long due) implements OfAttempt {}
+    record Release(BinaryId job, long token, long due) implements OfAttempt {}
 
     /** The end of an attempt whose holder was silent after this batch. */
-    record Evict(QueueId job, long token, long lastBatch) implements OfAttempt {}
+    record Evict(BinaryId job, long token, long lastBatch) implements OfAttempt {}
 
-    record Step(QueueId job, long token, String name, QueueContent value) implements OfAttempt {
+    record Step(BinaryId job, long token, String name, QueueContent value) implements OfAttempt {
         public Step {
             QueueLimits.requireName("step", name);
         }
     }
 
-    record Progress(QueueId job, long token, String text) implements OfAttempt {
+    record Progress(BinaryId job, long token, String text) implements OfAttempt {
         public Progress {
             QueueLimits.requireProgress(text);
         }
     }
 
-    record Cancel(QueueId job) implements Control {}
+    record Cancel(BinaryId job) implements Control {}
 
-    record Retry(QueueId job) implements Control {}
+    record Retry(BinaryId job) implements Control {}
 
-    record Forget(QueueId job) implements Control {}
+    record Forget(BinaryId job) implements Control {}
 
     /** A schedule, whose first tick is the due time of its job. */
     record Schedule(String name, String cron, String zone, Submit job) implements QueueRecord {
@@ -99,9 +102,9 @@ public sealed interface QueueRecord {
         }
     }
 
-    record Tick(String name, QueueId schedule, long time, long next) implements QueueRecord {
-        public QueueId job() {
-            return QueueId.digestOf(new QueueOutput()
+    record Tick(String name, BinaryId schedule, long time, long next) implements QueueRecord {
+        public BinaryId job() {
+            return BinaryId.digestOf(new BinaryOutput()
                     .text("unibus queue tick v1")
                     .id(schedule)
                     .number(time)

@@ -1,5 +1,7 @@
 package io.unibus.client.internal.queue.record;
 
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -11,7 +13,7 @@ public final class QueueRecordCodec {
     private QueueRecordCodec() {}
 
     public static byte[] encode(QueueRecord record) {
-        QueueOutput out = new QueueOutput();
+        BinaryOutput out = new BinaryOutput();
         if (record instanceof QueueRecord.Submit job) {
             writeJob(out.number(1), job);
         } else if (record instanceof QueueRecord.Take take) {
@@ -57,11 +59,11 @@ public final class QueueRecordCodec {
         return out.toBytes();
     }
 
-    private static QueueOutput begin(QueueOutput out, int type, QueueRecord.OfAttempt record) {
+    private static BinaryOutput begin(BinaryOutput out, int type, QueueRecord.OfAttempt record) {
         return out.number(type).id(record.job()).number(record.token());
     }
 
-    private static void writeJob(QueueOutput out, QueueRecord.Submit job) {
+    private static void writeJob(BinaryOutput out, QueueRecord.Submit job) {
         job.terms().write(out.text(job.terms().service()));
         out.number(job.due()).number(job.timeLimit()).number(job.backoff());
         out.list(
@@ -70,7 +72,7 @@ public final class QueueRecordCodec {
         job.content().write(out);
     }
 
-    static QueueRecord read(QueueInput in) {
+    static QueueRecord read(BinaryInput in) {
         return switch (in.count()) {
             case 1 -> readJob(in);
             case 2 ->
@@ -93,11 +95,11 @@ public final class QueueRecordCodec {
             case 13 -> new QueueRecord.Unschedule(in.text());
             case 14 -> new QueueRecord.Tick(in.text(), in.id(), in.time(), in.time());
             case 15 -> new QueueRecord.Sweep();
-            default -> throw QueueInput.malformed("it has an unknown type");
+            default -> throw BinaryInput.malformed("it has an unknown type");
         };
     }
 
-    private static QueueRecord.Submit readJob(QueueInput in) {
+    private static QueueRecord.Submit readJob(BinaryInput in) {
         return new QueueRecord.Submit(
                 JobTerms.read(in.text(), in),
                 in.time(),
@@ -107,11 +109,11 @@ public final class QueueRecordCodec {
                 QueueContent.read(in));
     }
 
-    private static Map<String, String> readHeaders(QueueInput in) {
+    private static Map<String, String> readHeaders(BinaryInput in) {
         Map<String, String> headers = new HashMap<>();
         in.repeat(() -> {
             if (headers.put(in.text(), in.text()) != null) {
-                throw QueueInput.malformed("it has a header twice");
+                throw BinaryInput.malformed("it has a header twice");
             }
         });
         return headers;

@@ -3,13 +3,13 @@ package io.unibus.client.internal.queue.worker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.job.HandlerRun;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobFailureException;
 import java.time.Duration;
 import java.util.Optional;
@@ -145,11 +145,11 @@ final class QueueAttempt {
             }
             Optional<LedgerJob> held = held();
             if (held.isEmpty()) {
-                stop("this worker has lost the job", JobWaits.FOR_EVER);
+                stop("this worker has lost the job", BoundedWaits.FOR_EVER);
                 return !isRunning;
             }
             if (held.get().isCancelling()) {
-                stop("the job was cancelled", JobWaits.FOR_EVER);
+                stop("the job was cancelled", BoundedWaits.FOR_EVER);
             }
             write();
             return false;
@@ -220,7 +220,7 @@ final class QueueAttempt {
     @GuardedBy("live")
     private void stop(CallException reason, QueueRecord record, Duration grace) {
         run.cancel(reason);
-        if (!grace.equals(JobWaits.FOR_EVER)) {
+        if (!grace.equals(BoundedWaits.FOR_EVER)) {
             overruleAt = Math.min(overruleAt, clock.now() + grace.toNanos());
         }
         decide(record);

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.worker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.ledger.JobSource;
@@ -14,7 +15,6 @@ import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueWriter;
 import io.unibus.client.internal.queue.record.QueueBatch;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.job.JobHandler;
 import java.time.Duration;
@@ -31,7 +31,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     /** The time for which a batch waits for handlers that have just begun, so that quick jobs share one frame. */
     private static final long LINGER = Duration.ofMillis(2).toNanos();
 
-    private record AttemptKey(QueueId job, long token) {}
+    private record AttemptKey(BinaryId job, long token) {}
 
     private final QueueLog log;
     private final LiveLedger live;

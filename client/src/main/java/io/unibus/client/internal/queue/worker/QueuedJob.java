@@ -4,18 +4,18 @@ import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.call.CallPart;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.job.HandlerRun;
-import io.unibus.client.internal.job.JobWaits;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueContent;
-import io.unibus.client.internal.queue.record.QueueInput;
 import io.unibus.client.internal.queue.record.QueueLimits;
-import io.unibus.client.internal.queue.record.QueueOutput;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
@@ -128,7 +128,7 @@ final class QueuedJob implements IncomingJob {
     /** {@inheritDoc} Transfers wait through an outage, since the end of the attempt interrupts them. */
     @Override
     public JobContent content() {
-        return log.files().contentOf(record.content(), JobWaits.FOR_EVER);
+        return log.files().contentOf(record.content(), BoundedWaits.FOR_EVER);
     }
 
     @Override
@@ -164,7 +164,7 @@ final class QueuedJob implements IncomingJob {
     @Override
     public void replyWith(JobContent content) {
         if (!attempt.decided().isDone()) {
-            attempt.run.reply(log.files().store(content, JobWaits.FOR_EVER));
+            attempt.run.reply(log.files().store(content, BoundedWaits.FOR_EVER));
         }
     }
 
@@ -194,7 +194,8 @@ final class QueuedJob implements IncomingJob {
 
     private CallPart partOf(QueueContent value) {
         return new CallPart(
-                value.type(), log.files().contentOf(value, JobWaits.FOR_EVER).bytes());
+                value.type(),
+                log.files().contentOf(value, BoundedWaits.FOR_EVER).bytes());
     }
 
     /** Returns the stored steps. While the ledger begins anew it waits, since an older state would have a step run twice. */
@@ -212,7 +213,7 @@ final class QueuedJob implements IncomingJob {
             }
             block(() -> log.host()
                     .runtime()
-                    .await(() -> live.isCurrent() || attempt.decided().isDone(), JobWaits.PATIENCE));
+                    .await(() -> live.isCurrent() || attempt.decided().isDone(), BoundedWaits.PATIENCE));
         }
     }
 
@@ -250,12 +251,12 @@ final class QueuedJob implements IncomingJob {
         ClientRuntime runtime = log.host().runtime();
         long planned = runtime.millis() + QueueLimits.requireDelay(duration).toMillis();
         CallPart stored =
-                storeStep(name, SLEEP, new QueueOutput().number(planned).toBytes());
+                storeStep(name, SLEEP, new BinaryOutput().number(planned).toBytes());
         if (!stored.type().equals(SLEEP)) {
             throw new MalformedException(
                     "step", "a step of this job has the name of this sleep: give each a name of its own");
         }
-        long until = new QueueInput(ByteBuffer.wrap(stored.bytes())).time();
+        long until = new BinaryInput(ByteBuffer.wrap(stored.bytes())).time();
         if (until > runtime.millis()) {
             attempt.leave("the job sleeps", new QueueRecord.Release(job.id(), attempt.token, until));
             throw new JobSleepException(Instant.ofEpochMilli(until));
@@ -265,9 +266,10 @@ final class QueuedJob implements IncomingJob {
     /** Waits for as long as the attempt lasts. */
     private <T> T await(CompletableFuture<T> event) {
         try {
-            block(() ->
-                    log.host().runtime().await(CompletableFuture.anyOf(event, attempt.decided()), JobWaits.FOR_EVER));
-            return JobWaits.valueOf(event);
+            block(() -> log.host()
+                    .runtime()
+                    .await(CompletableFuture.anyOf(event, attempt.decided()), BoundedWaits.FOR_EVER));
+            return BoundedWaits.valueOf(event);
         } finally {
             event.cancel(false);
         }

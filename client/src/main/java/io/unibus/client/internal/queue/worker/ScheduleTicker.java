@@ -1,6 +1,7 @@
 package io.unibus.client.internal.queue.worker;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.job.LeaseClock;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
@@ -8,7 +9,6 @@ import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
-import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.MalformedException;
@@ -88,6 +88,6 @@ public final class ScheduleTicker implements LedgerObserver {
         return CronLine.parse(schedule.cron(), schedule.zone())
                 .after(Instant.ofEpochMilli(from))
                 .map(Instant::toEpochMilli)
-                .orElse(QueueLimits.LAST_TIME);
+                .orElse(BinaryInput.LAST_TIME);
     }
 }

@@ -9,7 +9,7 @@ import static io.unibus.client.internal.queue.ledger.TestLog.CONTENT;
 import static io.unibus.client.internal.queue.ledger.TestLog.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import java.util.List;
@@ -26,7 +26,7 @@ final class AttemptRulesTest {
 
     @Test
     void onlyTheHolderEndsAnAttemptAndOnlyOnce() {
-        QueueId job = log.run(job(2));
+        BinaryId job = log.run(job(2));
         log.crash();
         assertThat(log.verdict(CAROL, new QueueRecord.Done(job, 1, CONTENT))).isEqualTo(IGNORED);
         log.take(1);
@@ -39,7 +39,7 @@ final class AttemptRulesTest {
 
     @Test
     void failureCostsAnAttemptAndReleaseDoesNot() {
-        QueueId job = log.run(job(2));
+        BinaryId job = log.run(job(2));
         log.write(CAROL, new QueueRecord.Release(job, 1, 0));
         log.take(1);
         log.fail(job, 0);
@@ -54,7 +54,7 @@ final class AttemptRulesTest {
 
     @Test
     void finalFailureLeavesAttemptsUnused() {
-        QueueId job = log.run(job(9));
+        BinaryId job = log.run(job(9));
         assertThat(log.write(CAROL, new QueueRecord.Fail(job, 1, "bad", "", true, 0))
                         .ended())
                 .extracting(LedgerJob::code)
@@ -63,7 +63,7 @@ final class AttemptRulesTest {
 
     @Test
     void anyBatchRenewsTheLease() {
-        QueueId job = log.run(job(2));
+        BinaryId job = log.run(job(2));
         QueueRecord evict =
                 new QueueRecord.Evict(job, 1, log.state().writer(CAROL).lastBatch());
         log.write(CAROL);
@@ -74,7 +74,7 @@ final class AttemptRulesTest {
 
     @Test
     void markedJobIsCancelledUnlessItIsDone() {
-        List<QueueId> jobs = Stream.generate(() -> log.run(job(2))).limit(4).toList();
+        List<BinaryId> jobs = Stream.generate(() -> log.run(job(2))).limit(4).toList();
         jobs.forEach(job ->
                 assertThat(log.write(BOB, new QueueRecord.Cancel(job)).ended()).isEmpty());
 
@@ -91,7 +91,7 @@ final class AttemptRulesTest {
 
     @Test
     void firstValueOfAStepAndLastProgressWin() {
-        QueueId job = log.run(job(1));
+        BinaryId job = log.run(job(1));
         log.write(CAROL, new QueueRecord.Step(job, 1, "s", CONTENT), new QueueRecord.Progress(job, 1, "first"));
         log.write(CAROL, new QueueRecord.Step(job, 1, "s", CONTENT), new QueueRecord.Progress(job, 1, "last"));
         assertThat(log.state().space.positions()).containsExactly(1L, 3L);
@@ -103,7 +103,7 @@ final class AttemptRulesTest {
 
     @Test
     void jobThatRanAloneIsBlamedUnlessItStoredAStep() {
-        QueueId job = log.run(job(1));
+        BinaryId job = log.run(job(1));
         log.write(CAROL, new QueueRecord.Step(job, 1, "s", CONTENT));
         log.crash();
         assertThat(log.take(1)).containsExactly(job);
@@ -114,9 +114,9 @@ final class AttemptRulesTest {
     @ParameterizedTest
     @CsvSource({"1, 200", "2, 200", "16, 200", "64, 200", "2, 3", "4, 5", "16, 7"})
     void onlyTheJobsThatKillTheirWorkerFail(int slots, int distance) {
-        List<QueueId> jobs =
+        List<BinaryId> jobs =
                 Stream.generate(() -> log.submit(job(1))).limit(200).toList();
-        List<QueueId> poison =
+        List<BinaryId> poison =
                 jobs.stream().filter(job -> jobs.indexOf(job) % distance == 1).toList();
         Set<LedgerJob> held = Set.of();
         for (int round = 0; round < 2_000; round++) {

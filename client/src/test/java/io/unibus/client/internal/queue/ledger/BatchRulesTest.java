@@ -12,7 +12,7 @@ import static io.unibus.client.internal.queue.ledger.TestLog.job;
 import static io.unibus.client.internal.queue.ledger.TestLog.keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import java.util.Optional;
@@ -24,7 +24,7 @@ final class BatchRulesTest {
 
     @Test
     void keyBelongsToItsSubmitterUntilItsJobIsOld() {
-        QueueId job = log.run(keyed("k"));
+        BinaryId job = log.run(keyed("k"));
         log.now += 2 * MAX_AGE;
         assertThat(log.submit(keyed("k"))).isEqualTo(job);
         assertThat(log.verdict(ALICE, keyed("k"))).isEqualTo(APPLIED);
@@ -38,7 +38,7 @@ final class BatchRulesTest {
     @Test
     void cancelAndForgetFreeTheKey() {
         log.write(BOB, new QueueRecord.Cancel(log.submit(keyed("k"))));
-        QueueId job = log.run(keyed("k"));
+        BinaryId job = log.run(keyed("k"));
         log.fail(job, 0);
         assertThat(log.verdict(BOB, keyed("k"))).isEqualTo(DUPLICATE);
         log.write(BOB, new QueueRecord.Forget(job));
@@ -50,7 +50,7 @@ final class BatchRulesTest {
         for (int key = 0; key <= 16_384; key++) {
             log.state()
                     .add(new DoneJob(
-                            new QueueId(0, key),
+                            new BinaryId(0, key),
                             keyed("k" + key).terms().keyOf(BOB.sender()),
                             Optional.empty(),
                             1,
@@ -62,7 +62,7 @@ final class BatchRulesTest {
 
     @Test
     void onlySubmitterAndOwnersControlAJob() {
-        QueueId job = log.run(job(1));
+        BinaryId job = log.run(job(1));
         assertThat(log.verdict(CAROL, new QueueRecord.Cancel(job))).isEqualTo(DENIED);
         assertThat(log.verdict(BOB, new QueueRecord.Forget(job))).isEqualTo(IGNORED);
         assertThat(log.verdict(BOB, new QueueRecord.Retry(job))).isEqualTo(IGNORED);
@@ -75,8 +75,8 @@ final class BatchRulesTest {
 
     @Test
     void retriedJobIsLastInItsGroupWithNewAttempts() {
-        QueueId first = log.run(job(1, 0, "", "g", 0));
-        QueueId second = log.submit(job(1, 0, "", "g", 0));
+        BinaryId first = log.run(job(1, 0, "", "g", 0));
+        BinaryId second = log.submit(job(1, 0, "", "g", 0));
         log.fail(first, 0);
         log.write(BOB, new QueueRecord.Retry(first));
 
@@ -133,8 +133,8 @@ final class BatchRulesTest {
     @Test
     void sweepDropsOnlyWhatEndedLongAgo() {
         log.fail(log.run(job(1)), 0);
-        QueueId running = log.run(job(1));
-        QueueId waiting = log.submit(job(1));
+        BinaryId running = log.run(job(1));
+        BinaryId waiting = log.submit(job(1));
         log.now += MAX_AGE - 1;
         log.sweep();
         assertThat(log.state().jobs()).hasSize(3);

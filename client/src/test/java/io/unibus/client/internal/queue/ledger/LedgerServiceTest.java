@@ -6,7 +6,7 @@ import static io.unibus.client.internal.queue.ledger.TestLog.CAROL;
 import static io.unibus.client.internal.queue.ledger.TestLog.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.client.internal.queue.record.QueueId;
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import java.util.List;
@@ -21,10 +21,10 @@ final class LedgerServiceTest {
 
     @Test
     void dueJobsGoByPriorityAndThenByAge() {
-        QueueId low = log.submit(job(1, -1, "", "", 0));
-        QueueId older = log.jobsOf(ALICE, job(1)).get(0);
-        QueueId younger = log.submit(job(1));
-        QueueId high = log.submit(job(1, 1, "", "", log.now));
+        BinaryId low = log.submit(job(1, -1, "", "", 0));
+        BinaryId older = log.jobsOf(ALICE, job(1)).get(0);
+        BinaryId younger = log.submit(job(1));
+        BinaryId high = log.submit(job(1, 1, "", "", log.now));
         log.submit(job(1, 9, "", "", log.now + 1));
 
         assertThat(log.take(3)).containsExactly(high, older, younger);
@@ -34,7 +34,7 @@ final class LedgerServiceTest {
     @Test
     void takePassesSubmittersThatItDoesNotAllow() {
         log.submit(job(1));
-        List<QueueId> allowed = log.jobsOf(ALICE, job(1));
+        List<BinaryId> allowed = log.jobsOf(ALICE, job(1));
 
         assertThat(log.jobsOf(CAROL, new QueueRecord.Take("work", 2, Set.of(ALICE.sender()), 0, 0)))
                 .isEqualTo(allowed);
@@ -42,9 +42,9 @@ final class LedgerServiceTest {
 
     @Test
     void groupWaitsForItsOldestJobAlsoDuringABackoff() {
-        QueueId first = log.run(job(2, 0, "", "g", 0));
-        QueueId second = log.submit(job(1, 0, "", "g", 0));
-        QueueId third = log.submit(job(1, 9, "", "g", 0));
+        BinaryId first = log.run(job(2, 0, "", "g", 0));
+        BinaryId second = log.submit(job(1, 0, "", "g", 0));
+        BinaryId third = log.submit(job(1, 9, "", "g", 0));
         log.write(BOB, new QueueRecord.Cancel(second));
         assertThat(log.take(3)).isEmpty();
         log.fail(first, log.now + 1);

@@ -3,8 +3,8 @@ package io.unibus.client.internal.queue.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.unibus.client.internal.queue.record.QueueInput;
-import io.unibus.client.internal.queue.record.QueueOutput;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.DamagedBytes;
 import io.unibus.protocol.FuzzCases;
@@ -115,12 +115,12 @@ final class QueueFuzzTest {
     }
 
     private static List<byte[]> twoPartsOf(byte[] sealed) {
-        QueueInput in = new QueueInput(ByteBuffer.wrap(sealed));
+        BinaryInput in = new BinaryInput(ByteBuffer.wrap(sealed));
         return List.of(in.bytes(), in.bytes());
     }
 
     private byte[] open(List<byte[]> parts) throws FrameRefusedException {
-        QueueOutput out = new QueueOutput();
+        BinaryOutput out = new BinaryOutput();
         parts.forEach(out::bytes);
         return samples.open(out.toBytes());
     }

@@ -9,9 +9,9 @@ import static io.unibus.client.internal.queue.ledger.TestLog.CAROL;
 import static io.unibus.client.internal.queue.ledger.TestLog.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import java.util.Collections;
 import java.util.List;
@@ -60,7 +60,7 @@ final class QueueLedgerTest {
         log.sweep();
         assertThat(log.apply(log.batch(BOB, QueueCut.FIRST, List.of())).admission())
                 .isEqualTo(REFUSED);
-        assertThat(log.apply(log.batch(BOB, new QueueCut(5, QueueId.ZERO), List.of()))
+        assertThat(log.apply(log.batch(BOB, new QueueCut(5, BinaryId.ZERO), List.of()))
                         .admission())
                 .isEqualTo(OTHER_STATE);
     }

@@ -1,11 +1,11 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.log.CheckpointCodec;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.protocol.MemberRole;
@@ -65,8 +65,8 @@ final class QueueSamples {
     }
 
     private static List<QueueRecord> records() {
-        List<QueueId> ids = TestLog.ALICE.recordIds(1, 6);
-        QueueContent file = new QueueContent(MessageType.BYTES, new byte[] {1}, Optional.of(new QueueId(1, 2)));
+        List<BinaryId> ids = TestLog.ALICE.recordIds(1, 6);
+        QueueContent file = new QueueContent(MessageType.BYTES, new byte[] {1}, Optional.of(new BinaryId(1, 2)));
         return List.of(
                 new QueueRecord.Submit(
                         new JobTerms("work", 30_000, 3, -5, "größe", "chat"),

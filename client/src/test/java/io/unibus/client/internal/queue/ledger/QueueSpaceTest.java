@@ -11,8 +11,8 @@ import static io.unibus.client.internal.queue.ledger.TestLog.job;
 import static io.unibus.client.internal.queue.ledger.TestLog.keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueContent;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.protocol.frame.MessageType;
 import java.util.Map;
@@ -26,7 +26,7 @@ final class QueueSpaceTest {
     @Test
     void jobsLeaveAQuarterOfTheBytesForStepsAndOutcomesAlwaysFit() {
         log.frame = new byte[(256 << 10) - 256];
-        QueueId job = log.run(job(1));
+        BinaryId job = log.run(job(1));
         log.submit(keyed("k"));
         assertThat(log.write(BOB, job(1), job(1)).verdicts())
                 .extracting(RecordVerdict::kind)
@@ -42,13 +42,14 @@ final class QueueSpaceTest {
     }
 
     /** Brings the state to a weight, with a schedule whose line has the length that is missing. */
-private void fillTo(int weight) {
-LedgerState state = log.state();
-Optional.ofNullable(state.schedules.get("ballast")).ifPresent(state::drop);
-JobSource source = new JobSource(BOB.sender(), job(1).terms(), new RecordRef(QueueId.ZERO, 1, Optional.empty()));
-int missing = weight - (int) state.space.weight() - new LedgerSchedule("ballast", "", "", 0, source).weight();
-state.add(new LedgerSchedule("ballast", " ".repeat(missing), "", 0, source), 1);
-}
+    private void fillTo(int weight) {
+        LedgerState state = log.state();
+        Optional.ofNullable(state.schedules.get("ballast")).ifPresent(state::drop);
+        JobSource source =
+                new JobSource(BOB.sender(), job(1).terms(), new RecordRef(BinaryId.ZERO, 1, Optional.empty()));
+        int missing = weight - (int) state.space.weight() - new LedgerSchedule("ballast", "", "", 0, source).weight();
+        state.add(new LedgerSchedule("ballast", " ".repeat(missing), "", 0, source), 1);
+    }
 
     @Test
     void smallJobDoesNotOvertakeARefusedOne() {
@@ -61,7 +62,7 @@ state.add(new LedgerSchedule("ballast", " ".repeat(missing), "", 0, source), 1);
 
     @Test
     void jobFailsThoughItsErrorDoesNotFit() {
-        QueueId job = log.run(job(1));
+        BinaryId job = log.run(job(1));
         fillTo((1_792 << 10) - 1);
         assertThat(log.verdict(CAROL, new QueueRecord.Progress(job, 1, "ab"))).isEqualTo(FULL);
         assertThat(log.verdict(CAROL, new QueueRecord.Progress(job, 1, "a"))).isEqualTo(APPLIED);
@@ -86,7 +87,7 @@ state.add(new LedgerSchedule("ballast", " ".repeat(missing), "", 0, source), 1);
 
     @Test
     void partsWeighWhatIsSpecified() {
-        QueueId job = log.run(job(1, 0, "ä", "g", 0));
+        BinaryId job = log.run(job(1, 0, "ä", "g", 0));
         log.write(
                 CAROL,
                 new QueueRecord.Step(job, 1, "s", CONTENT),
@@ -98,12 +99,12 @@ state.add(new LedgerSchedule("ballast", " ".repeat(missing), "", 0, source), 1);
     }
 
     private static QueueContent file(int id) {
-        return new QueueContent(MessageType.BYTES, new byte[0], Optional.of(new QueueId(0, id)));
+        return new QueueContent(MessageType.BYTES, new byte[0], Optional.of(new BinaryId(0, id)));
     }
 
     @Test
     void manifestListsTheFilesThatAreNeeded() {
-        QueueId job = log.run(new QueueRecord.Submit(job(1).terms(), 0, 0, 1, Map.of(), file(2)));
+        BinaryId job = log.run(new QueueRecord.Submit(job(1).terms(), 0, 0, 1, Map.of(), file(2)));
         log.write(CAROL, new QueueRecord.Step(job, 1, "s", file(1)));
         assertThat(log.sweep().manifest().files()).map(Integer::parseInt).containsExactly(1, 2);
         log.write(CAROL, new QueueRecord.Done(job, 1, file(3)));

@@ -2,8 +2,8 @@ package io.unibus.client.internal.queue.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.protocol.JsonWriter;
@@ -56,19 +56,19 @@ final class QueueVectorsTest {
         json.field("room_key", HEX.formatHex(QueueSamples.ROOM_KEY));
         json.field("link", HEX.formatHex(samples.chain.link().encoded().bytes()));
         json.field("time", QueueSamples.TIME);
-        Iterator<QueueId> ids =
+        Iterator<BinaryId> ids =
                 QueueSamples.decode(samples.message.bytes()).ids().iterator();
         json.array("records", samples.records, (record, item) -> write(record, ids.next(), item));
         json.field("batch", HEX.formatHex(samples.message.bytes()));
         json.field("frame", HEX.formatHex(samples.frame));
         json.field("state", HEX.formatHex(samples.cut.state()));
-        json.field("cut", QueueId.digestOf(samples.cut.state()).toString());
+        json.field("cut", BinaryId.digestOf(samples.cut.state()).toString());
         json.field("manifest", HEX.formatHex(samples.cut.manifest().encode()));
         json.field("sealed_checkpoint", HEX.formatHex(samples.seal(samples.cut.state(), 2)));
         json.object("long_log", QueueVectorsTest::writeLongLog);
     }
 
-    private static void write(QueueRecord record, QueueId id, JsonWriter json) {
+    private static void write(QueueRecord record, BinaryId id, JsonWriter json) {
         json.field("type", record.getClass().getSimpleName().toLowerCase(Locale.ROOT));
         json.field("bytes", HEX.formatHex(QueueRecordCodec.encode(record)));
         json.field("id", id.toString());

@@ -1,9 +1,9 @@
 package io.unibus.client.internal.queue.ledger;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.WriterId;
 import io.unibus.protocol.frame.MessageType;
@@ -113,7 +113,7 @@ final class RandomBatches {
 
     private QueueContent content() {
         return oneIn(5)
-                ? new QueueContent(MessageType.BYTES, new byte[0], Optional.of(new QueueId(random.nextLong(), 1)))
+                ? new QueueContent(MessageType.BYTES, new byte[0], Optional.of(new BinaryId(random.nextLong(), 1)))
                 : TestLog.CONTENT;
     }
 

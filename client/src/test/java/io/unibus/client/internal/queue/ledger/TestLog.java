@@ -2,11 +2,11 @@ package io.unibus.client.internal.queue.ledger;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.queue.record.QueueId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.WriterId;
@@ -66,7 +66,7 @@ final class TestLog {
         return ledger.state();
     }
 
-    LedgerJob get(QueueId job) {
+    LedgerJob get(BinaryId job) {
         return state().job(job).orElseThrow();
     }
 
@@ -87,32 +87,32 @@ final class TestLog {
         return write(writer, record).verdicts().get(0).kind();
     }
 
-    List<QueueId> jobsOf(WriterId writer, QueueRecord record) {
+    List<BinaryId> jobsOf(WriterId writer, QueueRecord record) {
         return write(writer, record).verdicts().get(0).jobs();
     }
 
     /** Submits a job as Bob. */
-    QueueId submit(QueueRecord.Submit job) {
+    BinaryId submit(QueueRecord.Submit job) {
         return jobsOf(BOB, job).get(0);
     }
 
     /** Takes jobs as Carol. */
-    List<QueueId> take(int slots) {
+    List<BinaryId> take(int slots) {
         return jobsOf(CAROL, new QueueRecord.Take("work", slots, Set.of(), 0, 0));
     }
 
     /** Submits a job, and has Carol take it. */
-    QueueId run(QueueRecord.Submit job) {
-        QueueId id = submit(job);
+    BinaryId run(QueueRecord.Submit job) {
+        BinaryId id = submit(job);
         assertThat(take(1)).containsExactly(id);
         return id;
     }
 
-    void finish(QueueId job) {
+    void finish(BinaryId job) {
         write(CAROL, new QueueRecord.Done(job, get(job).token(), CONTENT));
     }
 
-    void fail(QueueId job, long due) {
+    void fail(BinaryId job, long due) {
         write(CAROL, new QueueRecord.Fail(job, get(job).token(), "failed", "why", false, due));
     }
 

@@ -3,6 +3,9 @@ package io.unibus.client.internal.queue.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.codec.binary.BinaryInput;
+import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.protocol.MalformedException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -19,7 +22,7 @@ final class QueueRecordCodecTest {
     private static final List<Object> SUBMIT =
             List.of(1, "work", 1_000, 1, 0, "", "", 0, 0, 1, 2, "a", "", "b", "", "text/plain", "", 0);
     private static final List<Object> TAKE = List.of(2, "work", 1, 0, 0, 0);
-    private static final List<Object> FAIL = List.of(4, QueueId.ZERO, 1, "code", "", 0, 0);
+    private static final List<Object> FAIL = List.of(4, BinaryId.ZERO, 1, "code", "", 0, 0);
 
     static Stream<Arguments> limits() {
         return Stream.of(
@@ -51,7 +54,7 @@ final class QueueRecordCodecTest {
                 longest(FAIL, 3, 64),
                 longest(FAIL, 4, 2_048),
                 greatest(FAIL, 5, 1),
-                longest(List.of(8, QueueId.ZERO, 1, ""), 3, 256),
+                longest(List.of(8, BinaryId.ZERO, 1, ""), 3, 256),
                 longest(List.of(13, ""), 1, 256),
                 greatest(List.of(15), 0, 15));
     }
@@ -80,16 +83,16 @@ final class QueueRecordCodecTest {
     }
 
     private static QueueRecord read(byte[] bytes) {
-        return QueueRecordCodec.read(new QueueInput(ByteBuffer.wrap(bytes)));
+        return QueueRecordCodec.read(new BinaryInput(ByteBuffer.wrap(bytes)));
     }
 
     private static byte[] encode(List<Object> record, int field, Object replacement) {
-        QueueOutput out = new QueueOutput();
+        BinaryOutput out = new BinaryOutput();
         for (int index = 0; index < record.size(); index++) {
             Object value = index == field ? replacement : record.get(index);
             if (value instanceof Number number) {
                 out.number(number.longValue());
-            } else if (value instanceof QueueId id) {
+            } else if (value instanceof BinaryId id) {
                 out.id(id);
             } else {
                 out.text(value.toString());

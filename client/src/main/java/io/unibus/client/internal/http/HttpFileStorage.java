@@ -16,14 +16,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The routes for the files of one room. Each request may go to another node, and may be repeated. Thread-safe. */
-public final class FileStorage {
+public final class HttpFileStorage {
 
     private static final String JSON = "application/json";
 
     private final ClusterHttp http;
     private final String path;
 
-    public FileStorage(ClusterHttp http, RoomId room) {
+    public HttpFileStorage(ClusterHttp http, RoomId room) {
         this.http = http;
         this.path = "/rooms/" + room + "/files";
     }

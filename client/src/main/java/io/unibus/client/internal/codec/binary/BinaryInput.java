@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue.record;
+package io.unibus.client.internal.codec.binary;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
@@ -11,13 +11,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Reads what a {@link QueueOutput} has written. Each method throws {@link MalformedException} for anything else. Not thread-safe. */
-public final class QueueInput {
+/** Reads what a {@link BinaryOutput} has written. Each method throws {@link MalformedException} for anything else. Not thread-safe. */
+public final class BinaryInput {
+    /** The end of the year 9999, in milliseconds since 1970. */
+    public static final long LAST_TIME = 253_402_300_799_999L;
+
     private static final int KEY_BYTES = 32;
 
     private final ByteBuffer rest;
 
-    public QueueInput(ByteBuffer bytes) {
+    public BinaryInput(ByteBuffer bytes) {
         this.rest = bytes;
     }
 
@@ -52,7 +55,7 @@ public final class QueueInput {
     }
 
     public long time() {
-        return number(QueueLimits.LAST_TIME);
+        return number(LAST_TIME);
     }
 
     public int count() {
@@ -87,8 +90,8 @@ public final class QueueInput {
         return text;
     }
 
-    public QueueId id() {
-        return new QueueId(with(2 * Long.BYTES).getLong(), rest.getLong());
+    public BinaryId id() {
+        return new BinaryId(with(2 * Long.BYTES).getLong(), rest.getLong());
     }
 
     public Endpoint endpoint() {

@@ -1,4 +1,4 @@
-package io.unibus.client.internal.queue.record;
+package io.unibus.client.internal.codec.binary;
 
 import io.unibus.protocol.Endpoint;
 import java.nio.ByteBuffer;
@@ -7,8 +7,8 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Writes the values of which batches and states consist. Not thread-safe. */
-public final class QueueOutput {
+/** Writes the values of which batches, states and the descriptions of files consist. Not thread-safe. */
+public final class BinaryOutput {
     private static final int MOST_NUMBER_BYTES = 8;
 
     private ByteBuffer written = ByteBuffer.allocate(128);
@@ -20,7 +20,7 @@ public final class QueueOutput {
         return written;
     }
 
-    public QueueOutput number(long value) {
+    public BinaryOutput number(long value) {
         ByteBuffer target = withSpace(MOST_NUMBER_BYTES);
         long rest = value;
         for (; rest > 0x7f; rest >>>= 7) {
@@ -30,40 +30,40 @@ public final class QueueOutput {
         return this;
     }
 
-    public QueueOutput flag(boolean value) {
+    public BinaryOutput flag(boolean value) {
         return number(value ? 1 : 0);
     }
 
     /** Writes bytes without their length. */
-    public QueueOutput raw(byte[] value) {
+    public BinaryOutput raw(byte[] value) {
         withSpace(value.length).put(value);
         return this;
     }
 
-    public QueueOutput bytes(byte[] value) {
+    public BinaryOutput bytes(byte[] value) {
         return number(value.length).raw(value);
     }
 
-    public QueueOutput text(String value) {
+    public BinaryOutput text(String value) {
         return bytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    public QueueOutput id(QueueId value) {
+    public BinaryOutput id(BinaryId value) {
         withSpace(2 * Long.BYTES).putLong(value.high()).putLong(value.low());
         return this;
     }
 
-    public QueueOutput endpoint(Endpoint value) {
+    public BinaryOutput endpoint(Endpoint value) {
         return raw(value.publicKey());
     }
 
-    public <T> QueueOutput list(Collection<T> values, Consumer<T> writer) {
+    public <T> BinaryOutput list(Collection<T> values, Consumer<T> writer) {
         number(values.size());
         values.forEach(writer);
         return this;
     }
 
-    public <T> QueueOutput optional(Optional<T> value, Consumer<T> writer) {
+    public <T> BinaryOutput optional(Optional<T> value, Consumer<T> writer) {
         flag(value.isPresent());
         value.ifPresent(writer);
         return this;

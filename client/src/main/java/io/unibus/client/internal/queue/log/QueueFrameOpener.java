@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * Opens the frames of a queue. Its verdicts depend on the chain alone, so a reader may begin anywhere. A method that cannot ask a
  * node for a link or a key throws {@link ClientException}. Thread-safe; closed by its queue.
  */
-public final class QueueFrames implements AutoCloseable {
+public final class QueueFrameOpener implements AutoCloseable {
     private static final int MOST_OPENERS = 1_024;
 
     private record Session(Epoch epoch, Endpoint sender, FrameSession session) {}
@@ -42,7 +42,7 @@ public final class QueueFrames implements AutoCloseable {
     @GuardedBy("this")
     private final Map<Session, FrameOpener> openers = new LinkedHashMap<>(16, 0.75f, true);
 
-    public QueueFrames(RoomEpochs epochs) {
+    public QueueFrameOpener(RoomEpochs epochs) {
         this.epochs = epochs;
         this.members = new QueueMembers(epochs);
     }

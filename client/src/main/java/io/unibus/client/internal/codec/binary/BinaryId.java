@@ -1,34 +1,35 @@
-package io.unibus.client.internal.queue.record;
+package io.unibus.client.internal.codec.binary;
 
 import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
 /** The 16 bytes that name a record, a job, a key, a cut or a file. */
-public record QueueId(long high, long low) {
+public record BinaryId(long high, long low) {
     public static final int DIGITS = 32;
-    public static final QueueId ZERO = new QueueId(0, 0);
+    public static final BinaryId ZERO = new BinaryId(0, 0);
 
     /** Returns the beginning of the SHA-256 of some bytes. */
-    public static QueueId digestOf(byte[] bytes) {
+    public static BinaryId digestOf(byte[] bytes) {
         return beginningOf(Sha256Digest.of(bytes));
     }
 
-    static QueueId beginningOf(byte[] sha256) {
+    /** Returns the first 16 bytes of a digest. */
+    public static BinaryId beginningOf(byte[] sha256) {
         ByteBuffer digest = ByteBuffer.wrap(sha256);
-        return new QueueId(digest.getLong(), digest.getLong());
+        return new BinaryId(digest.getLong(), digest.getLong());
     }
 
     /** Parses 32 hexadecimal digits. */
-    public static QueueId parse(String digits) {
-        return new QueueId(
+    public static BinaryId parse(String digits) {
+        return new BinaryId(
                 HexFormat.fromHexDigitsToLong(digits, 0, 16), HexFormat.fromHexDigitsToLong(digits, 16, DIGITS));
     }
 
     /** {@inheritDoc} The generated method is slow until it is compiled, and a start compares many ids. */
     @Override
     public boolean equals(Object other) {
-        return other instanceof QueueId that && high == that.high && low == that.low;
+        return other instanceof BinaryId that && high == that.high && low == that.low;
     }
 
     @Override
