@@ -2,13 +2,14 @@ package io.unibus.client;
 
 import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.ControlPlane;
-import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryStorage;
+import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.HttpQueueStorage;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.RequestSigner;
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.token.InviterAddress;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.BusNode;
@@ -477,8 +478,8 @@ public final class ControlPlaneClient {
         }
 
         @Override
-        public QueueStorage queue(RoomId room) {
-            return new HttpQueueStorage(http, room);
+        public QueueStorage queue(RoomId room, ClientRuntime runtime) {
+            return new HttpQueueStorage(http, room, runtime);
         }
 
         @Override

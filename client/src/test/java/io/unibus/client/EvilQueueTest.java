@@ -6,6 +6,7 @@ import static io.unibus.client.QueueScene.MOMENT;
 import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.HttpQueueStorage;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.LedgerSnapshot;
@@ -15,7 +16,6 @@ import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueCut;
-import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.queue.record.QueueRecordCodec;
 import io.unibus.client.internal.queue.record.WriterId;
@@ -110,7 +110,7 @@ final class EvilQueueTest {
 
     private void upload(LedgerSnapshot cut, SimulatedPeer claimed) {
         byte[] sealed = CheckpointCodec.seal(cut.state(), carolAs(claimed), world.time.instant(), firstChain);
-        new HttpQueueStorage(world.node.http(claimed.endpoint(), claimed.network), room.id())
+        new HttpQueueStorage(world.node.http(claimed.endpoint(), claimed.network), room.id(), claimed.process())
                 .store(cut.manifest(), sealed);
     }
 

@@ -5,13 +5,11 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.runtime.BoundedWaits;
-import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientRuntime;
-import io.unibus.client.internal.runtime.RetryBackoff;
+import io.unibus.client.internal.runtime.RequestRetries;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -30,7 +28,7 @@ final class FileTransfer implements AutoCloseable {
 
     private final FileContext room;
     private final ClientRuntime runtime;
-    private final Duration patience;
+    private final RequestRetries retries;
     private final Queue<CompletableFuture<byte[]>> inFlight = new ArrayDeque<>();
     private volatile boolean isQuick;
     private volatile boolean isClosed;
@@ -39,27 +37,15 @@ final class FileTransfer implements AutoCloseable {
     FileTransfer(FileContext room, Duration patience) {
         this.room = room;
         this.runtime = room.runtime();
-        this.patience = patience;
+        this.retries = new RequestRetries(runtime, patience);
     }
 
     /** Makes a request on this thread. */
     <T> T ask(Function<HttpFileStorage, T> request) {
-        RetryBackoff backoff = new RetryBackoff(CHECK_INTERVAL, runtime::jitter);
-        OptionalLong failingSince = OptionalLong.empty();
-        while (true) {
-            requireRunning();
-            try {
-                return request.apply(room.storage());
-            } catch (ClientException e) {
-                long now = runtime.nanoTime();
-                failingSince = OptionalLong.of(failingSince.orElse(now));
-                if (!ClientFailures.isTransient(e)
-                        || ClientFailures.isMigration(e)
-                        || now - failingSince.getAsLong() >= patience.toNanos()) {
-                    throw explain(e);
-                }
-            }
-            boolean unused = runtime.await(() -> isClosed, backoff.next());
+        try {
+            return retries.ask(() -> request.apply(room.storage()), this::requireRunning);
+        } catch (ClientException e) {
+            throw explain(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.http;
 
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
@@ -36,7 +37,7 @@ public interface ControlPlane {
     HistoryPage history(RoomId room, long after, int limit);
 
     /** Returns the storage of a queue, without a request. */
-    QueueStorage queue(RoomId room);
+    QueueStorage queue(RoomId room, ClientRuntime runtime);
 
     /** Returns the storage of a room's files, without a request. */
     HttpFileStorage files(RoomId room);

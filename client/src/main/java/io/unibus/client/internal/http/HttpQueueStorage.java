@@ -2,8 +2,8 @@ package io.unibus.client.internal.http;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnexpectedAnswerException;
-import io.unibus.client.UnreachableException;
-import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.RequestRetries;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
@@ -19,6 +19,7 @@ import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -30,17 +31,18 @@ import java.util.stream.Collectors;
 /** Reaches the storage of a queue through any node. Each request may go to another one. Thread-safe. */
 public final class HttpQueueStorage implements QueueStorage {
     /** A part is sent again while the nodes are busy or elect a leader, so that a long transfer need not begin anew. */
-    private static final int PART_ATTEMPTS = 4;
+    private static final Duration PART_RETRY_TIME = Duration.ofSeconds(5);
 
-    private static final long PAUSE_MILLIS = 100;
     private static final long MOST_UPLOAD_BYTES = new QueueSizes(Long.MAX_VALUE).uploadBytes();
 
     private final ClusterHttp http;
     private final String path;
+    private final RequestRetries retries;
 
-    public HttpQueueStorage(ClusterHttp http, RoomId room) {
+    public HttpQueueStorage(ClusterHttp http, RoomId room, ClientRuntime runtime) {
         this.http = http;
         this.path = "/rooms/" + room;
+        this.retries = new RequestRetries(runtime, PART_RETRY_TIME);
     }
 
     @Override
@@ -117,22 +119,9 @@ public final class HttpQueueStorage implements QueueStorage {
         }
     }
 
-    private static <T> T transfer(int part, Supplier<T> request) {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return request.get();
-            } catch (UnreachableException | ProblemException e) {
-                if (part == 0 || attempt == PART_ATTEMPTS || !ClientFailures.isTransient(e)) {
-                    throw e;
-                }
-            }
-            try {
-                Thread.sleep(PAUSE_MILLIS << attempt);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new UnreachableException("the transfer of a checkpoint was interrupted", e);
-            }
-        }
+    /** Moves a part. A failure of the first loses nothing, so the caller decides when to begin anew. */
+    private <T> T transfer(int part, Supplier<T> request) {
+        return part == 0 ? request.get() : retries.ask(request);
     }
 
     @Override

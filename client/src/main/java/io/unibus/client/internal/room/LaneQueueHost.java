@@ -41,7 +41,7 @@ final class LaneQueueHost implements QueueHost {
         this.calls = calls;
         this.onFailure = onFailure;
         this.pages = new HistoryPages(client.control()::history, epochs.room());
-        this.storage = client.control().queue(epochs.room());
+        this.storage = client.control().queue(epochs.room(), client.runtime());
     }
 
     @Override

@@ -2,9 +2,10 @@ package io.unibus.client.internal.bus;
 
 import io.unibus.client.ProblemException;
 import io.unibus.client.internal.http.ControlPlane;
-import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.HistoryPage;
+import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.QueueStorage;
+import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
@@ -116,7 +117,7 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     }
 
     @Override
-    public QueueStorage queue(RoomId room) {
+    public QueueStorage queue(RoomId room, ClientRuntime runtime) {
         throw new UnsupportedOperationException("these nodes have no queues");
     }
 

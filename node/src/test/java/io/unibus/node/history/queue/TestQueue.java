@@ -9,6 +9,7 @@ import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.RequestSigner;
 import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.runtime.ThreadRuntime;
 import io.unibus.node.TestNode;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.history.stream.HistoryStreams;
@@ -116,7 +117,9 @@ public final class TestQueue {
     public QueueStorage over(TestNode node, Identity member) {
         Optional<RequestSigner> signer = Optional.of(new RequestSigner(member));
         return new HttpQueueStorage(
-                new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), LIMIT, LIMIT)), room);
+                new ClusterHttp(node.http(), url -> new NodeHttp(url, signer, Optional.empty(), LIMIT, LIMIT)),
+                room,
+                new ThreadRuntime(Optional.empty()));
     }
 
     void assertFrames(QueueStorage storage, List<Long> asked, List<Long> expected) {
