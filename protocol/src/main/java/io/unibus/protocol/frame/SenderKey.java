@@ -1,7 +1,9 @@
 package io.unibus.protocol.frame;
 
 import io.unibus.protocol.Endpoint;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /** The valid Ed25519 public key of a sender, for verifying many signatures. Immutable. */
@@ -9,9 +11,22 @@ abstract class SenderKey {
     /** True if BouncyCastle can keep a key decoded, as newer versions do. That saves time for each frame. */
     private static final boolean KEEPS_POINTS = keepsPoints();
 
+    private static final int MAX_REMEMBERED = 1_024;
+
+    /** The keys that were found valid. That costs about as much as a signature, and each session and announcement needs it. */
+    private static final Map<Endpoint, SenderKey> VALID = new ConcurrentHashMap<>();
+
     /** Returns the key; empty when it is invalid: anybody could sign for a point of small order. */
     static Optional<SenderKey> of(Endpoint sender) {
-        return KEEPS_POINTS ? Decoded.validate(sender.publicKey()) : Encoded.validate(sender.publicKey());
+        if (VALID.size() > MAX_REMEMBERED) {
+            VALID.clear();
+        }
+        return Optional.ofNullable(
+                VALID.computeIfAbsent(sender, first -> check(first.publicKey()).orElse(null)));
+    }
+
+    private static Optional<SenderKey> check(byte[] key) {
+        return KEEPS_POINTS ? Decoded.validate(key) : Encoded.validate(key);
     }
 
     /** Verifies pure Ed25519 (RFC 8032, section 5.1.7) with the first 64 bytes of {@code signature}. */
