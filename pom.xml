@@ -157,7 +157,7 @@
       <dependency>
         <groupId>org.apache.httpcomponents.core5</groupId>
         <artifactId>httpcore5</artifactId>
-        <version>5.4.3</version>
+        <version>5.4.4</version>
       </dependency>
       <!-- Parses Markdown in the room page. It runs in the browser. -->
       <dependency>
@@ -239,7 +239,7 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.5.38</version>
+        <version>1.6.8</version>
       </dependency>
       <!-- @NullMarked and @Nullable, checked by NullAway. -->
       <dependency>
@@ -258,7 +258,7 @@
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>5.14.4</version>
+        <version>5.14.5</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -267,11 +267,17 @@
         <artifactId>assertj-core</artifactId>
         <version>3.27.7</version>
       </dependency>
+      <!-- Waits in tests for what other threads and processes bring about. -->
+      <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>4.3.0</version>
+      </dependency>
       <!-- Holds the answers of a node against docs/openapi.yaml; on Jackson 3, so that nothing of it meets ours. -->
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
-        <version>3.0.0</version>
+        <version>3.0.9</version>
       </dependency>
       <!-- Holds the packages free of cycles, and libraries to the packages that may know them. -->
       <dependency>
@@ -300,6 +306,11 @@
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
