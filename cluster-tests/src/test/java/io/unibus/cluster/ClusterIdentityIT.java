@@ -272,7 +272,6 @@ final class ClusterIdentityIT {
     }
 
     @Test
-    @Tag("exhaustive")
     void oldCopiesOfTwoDisksDoNotOutvoteTheThird() {
         Cluster cluster = clusterWithOldCopiesOfTwoDisks();
         cluster.start();

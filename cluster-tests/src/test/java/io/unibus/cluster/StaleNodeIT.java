@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a client that asks a node that was just cut off, and so does not know the newest links of a room. */
-@Tag("exhaustive")
+@Tag("long")
 @Tag("alone")
 final class StaleNodeIT {
     private static final Duration PATIENCE = Duration.ofSeconds(5);

@@ -350,7 +350,7 @@ final class EvilCallsIT {
 
     @Test
     @Threat("go on with calls after a removal")
-    @Tag("exhaustive")
+    @Tag("long")
     void removedMemberLosesItsCallsAndMakesNoMore() throws Exception {
         InstanceAddress bob = serve(scene.victim, "echo");
         CompletableFuture<String> ended = new CompletableFuture<>();

@@ -3,6 +3,7 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,13 +41,19 @@ final class ThreatTableTest {
                         EvilInvitationsIT.class,
                         EvilFilesIT.class,
                         EvilQueueTest.class)
+                .filter(ThreatTableTest::runsInCi)
                 .flatMap(tests -> Arrays.stream(tests.getDeclaredMethods()))
+                .filter(ThreatTableTest::runsInCi)
                 .map(test -> test.getAnnotation(Threat.class))
                 .filter(Objects::nonNull)
                 .flatMap(threat -> Arrays.stream(threat.value()))
                 .collect(Collectors.toCollection(TreeSet::new));
 
         assertThat(tested).isEqualTo(rows);
+    }
+
+    private static boolean runsInCi(AnnotatedElement test) {
+        return Stream.of(test.getAnnotationsByType(Tag.class)).map(Tag::value).noneMatch("exhaustive"::equals);
     }
 
     /** Returns the first column of the table that begins with {@code head}. */
