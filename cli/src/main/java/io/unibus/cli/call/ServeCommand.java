@@ -105,7 +105,7 @@ public final class ServeCommand extends BusRoomCommand {
     @Option(
             names = "--grace",
             paramLabel = "TIME",
-            converter = ArgumentConverters.ToHistoryAge.class,
+            converter = TimeConverters.ToDuration.class,
             description = "After SIGTERM or Ctrl-C, let running work finish for this long. Default: 30s.")
     private Duration grace = Duration.ofSeconds(30);
 

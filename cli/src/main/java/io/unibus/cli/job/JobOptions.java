@@ -61,7 +61,7 @@ final class JobOptions {
     @Option(
             names = "--lease",
             paramLabel = "TIME",
-            converter = ArgumentConverters.ToHistoryAge.class,
+            converter = TimeConverters.ToDuration.class,
             description = "How long its worker may be silent before another takes the job. Default: 60s.")
     private @Nullable Duration lease;
 

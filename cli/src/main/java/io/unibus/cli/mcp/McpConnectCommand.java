@@ -3,7 +3,7 @@ package io.unibus.cli.mcp;
 import io.unibus.cli.call.BusRoomCommand;
 import io.unibus.cli.gateway.LoopbackListener;
 import io.unibus.cli.gateway.TokenFile;
-import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.peer.ServingLoop;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.terminal.ExitHook;
@@ -61,7 +61,7 @@ final class McpConnectCommand extends BusRoomCommand {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            converter = ArgumentConverters.ToHistoryAge.class,
+            converter = TimeConverters.ToDuration.class,
             description =
                     "Over stdio, let a request wait this long for a node and a server with a free slot. Default: 10s.")
     private Duration patience = Duration.ofSeconds(10);

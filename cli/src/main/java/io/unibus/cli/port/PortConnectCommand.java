@@ -2,7 +2,7 @@ package io.unibus.cli.port;
 
 import io.unibus.cli.call.BusRoomCommand;
 import io.unibus.cli.gateway.TokenFile;
-import io.unibus.cli.options.ArgumentConverters;
+import io.unibus.cli.options.TimeConverters;
 import io.unibus.cli.peer.ServingLoop;
 import io.unibus.cli.peer.StderrNotices;
 import io.unibus.cli.program.ExitCode;
@@ -74,7 +74,7 @@ final class PortConnectCommand extends BusRoomCommand {
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            converter = ArgumentConverters.ToHistoryAge.class,
+            converter = TimeConverters.ToDuration.class,
             description = "At the start, wait this long for NAME to be offered. Default: 1m.")
     private Duration patience = Duration.ofMinutes(1);
 

@@ -84,18 +84,18 @@ public final class HttpExposure implements ExposedServer {
                 call.cancel();
             } else {
                 InputStream body = new BufferedInputStream(call.input());
-                screen(call, RequestHead.read(body), body);
+                screen(call, RelayedRequestHead.read(body), body);
             }
         } finally {
             running.remove(call);
         }
     }
 
-    private void screen(IncomingCall call, RequestHead head, InputStream body)
+    private void screen(IncomingCall call, RelayedRequestHead head, InputStream body)
             throws IOException, InterruptedException {
         RelayedHeaders headers = forServer(head.headers(), call.caller().endpoint());
         if (roots == RootsPolicy.PASS || head.length() == 0) {
-            admit(call, new RequestHead(head.method(), headers, head.length()), body);
+            admit(call, new RelayedRequestHead(head.method(), headers, head.length()), body);
             return;
         }
         RelayedHeaders none = new RelayedHeaders(Map.of());
@@ -106,7 +106,7 @@ public final class HttpExposure implements ExposedServer {
                 // With another media type or charset, the server could read these bytes as another message.
                 admit(
                         call,
-                        new RequestHead(head.method(), headers.withJsonType(), message.length()),
+                        new RelayedRequestHead(head.method(), headers.withJsonType(), message.length()),
                         message.content());
             }
         } catch (RefusedMessageException e) {
@@ -115,7 +115,8 @@ public final class HttpExposure implements ExposedServer {
         }
     }
 
-    private void admit(IncomingCall call, RequestHead head, InputStream body) throws IOException, InterruptedException {
+    private void admit(IncomingCall call, RelayedRequestHead head, InputStream body)
+            throws IOException, InterruptedException {
         ForwardRequest request = request(head, body);
         if (head.listens() && !streams.tryAcquire()) {
             throw new CallException(
@@ -140,7 +141,7 @@ public final class HttpExposure implements ExposedServer {
                 .orElse(headers);
     }
 
-    private ForwardRequest request(RequestHead head, InputStream body) throws IOException {
+    private ForwardRequest request(RelayedRequestHead head, InputStream body) throws IOException {
         List<HttpField> fields = new ArrayList<>(List.of(new HttpField("User-Agent", "unibus")));
         try {
             head.headers().values().forEach((name, value) -> fields.add(new HttpField(name, value)));

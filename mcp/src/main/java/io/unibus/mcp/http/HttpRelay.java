@@ -23,7 +23,7 @@ public final class HttpRelay implements LoopbackServer.Handler {
     public static final String PATH = "/mcp";
     /** Allows five times as many exchanges as a worker takes streams, so that those leave room for requests. */
     public static final LoopbackServer.Limits LIMITS =
-            new LoopbackServer.Limits(RequestHead.MAX_BODY_BYTES, 1_024, Duration.ofSeconds(60));
+            new LoopbackServer.Limits(RelayedRequestHead.MAX_BODY_BYTES, 1_024, Duration.ofSeconds(60));
 
     /** The time for which a stream of notifications waits for its worker. Clients give up such a stream after a few failures. */
     private static final Duration LISTENER_PATIENCE = Duration.ofSeconds(30);
@@ -35,7 +35,7 @@ public final class HttpRelay implements LoopbackServer.Handler {
 
     private final RemoteServer server;
     private final McpService service;
-    private final BodyBudget bodies = new BodyBudget();
+    private final RelayBudget bodies = new RelayBudget();
 
     public HttpRelay(RemoteServer server, McpService service) {
         this.server = server;
@@ -45,13 +45,14 @@ public final class HttpRelay implements LoopbackServer.Handler {
     @Override
     public void handle(Exchange exchange) throws IOException, InterruptedException {
         checkTarget(exchange);
-        try (BodyBudget.Share share = bodies.shareOf(exchange)) {
+        try (RelayBudget.Share share = bodies.shareOf(exchange)) {
             forward(exchange, share.read());
         }
     }
 
     private void forward(Exchange exchange, byte[] body) throws IOException, InterruptedException {
-        RequestHead head = new RequestHead(exchange.method(), new RelayedHeaders(exchange.headers()), body.length);
+        RelayedRequestHead head =
+                new RelayedRequestHead(exchange.method(), new RelayedHeaders(exchange.headers()), body.length);
         // Only a GET is repeated, since a node could falsely report that a request has reached no worker.
         boolean mayRepeat =
                 head.method().equals("GET") && head.headers().session().isPresent();
@@ -78,7 +79,7 @@ public final class HttpRelay implements LoopbackServer.Handler {
     }
 
     /** Makes one call, and returns its failure if the client has got no response. */
-    private Optional<CallException> attempt(Exchange exchange, RequestHead head, byte[] body)
+    private Optional<CallException> attempt(Exchange exchange, RelayedRequestHead head, byte[] body)
             throws IOException, InterruptedException {
         long start = System.nanoTime();
         try (OutgoingCall call =
@@ -95,14 +96,14 @@ public final class HttpRelay implements LoopbackServer.Handler {
         if (!exchange.path().equals(PATH) && !exchange.path().equals(PATH + "/")) {
             throw new HttpProblem(404, "not-found", "The MCP server is at " + PATH + ".");
         }
-        if (!RequestHead.METHODS.contains(exchange.method())) {
-            exchange.setHeader("Allow", String.join(", ", RequestHead.METHODS));
+        if (!RelayedRequestHead.METHODS.contains(exchange.method())) {
+            exchange.setHeader("Allow", String.join(", ", RelayedRequestHead.METHODS));
             throw new HttpProblem(405, "method-not-allowed", "MCP uses GET, POST and DELETE.");
         }
     }
 
     /** Returns a request to any trusted worker, or within a session to the one that has it. */
-    private CallRequest requestFor(RequestHead head) {
+    private CallRequest requestFor(RelayedRequestHead head) {
         Optional<WorkerTag> worker =
                 head.headers().session().map(id -> WorkerTag.in(id).orElseThrow(RelayErrors::unknownSession));
         CallRequest toAny = server.request();
@@ -131,7 +132,7 @@ public final class HttpRelay implements LoopbackServer.Handler {
         }
     }
 
-    private CallException explain(ClientException failure, RequestHead head, Duration taken)
+    private CallException explain(ClientException failure, RelayedRequestHead head, Duration taken)
             throws InterruptedException {
         if (!(failure instanceof CallException ofCall)) {
             return new CallException(CallException.NO_WORKER, String.valueOf(failure.getMessage()));

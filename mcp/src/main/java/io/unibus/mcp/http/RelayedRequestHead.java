@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param length the number of bytes of the body
  */
-record RequestHead(String method, RelayedHeaders headers, long length) {
+record RelayedRequestHead(String method, RelayedHeaders headers, long length) {
     static final List<String> METHODS = List.of("GET", "POST", "DELETE");
     static final int MAX_BODY_BYTES = ScreenedMessage.MAX_BYTES;
 
@@ -27,13 +27,13 @@ record RequestHead(String method, RelayedHeaders headers, long length) {
      *
      * @throws CallException when it is no head, or describes a request that is not relayed
      */
-    static RequestHead read(InputStream body) throws IOException {
+    static RelayedRequestHead read(InputStream body) throws IOException {
         try {
             if (Json.parse(firstLine(body)) instanceof JsonMap head) {
                 String method = head.requiredText("method");
                 long length = head.requiredInteger("length");
                 if (METHODS.contains(method) && length >= 0 && length <= MAX_BODY_BYTES) {
-                    return new RequestHead(method, RelayedHeaders.read(head), length);
+                    return new RelayedRequestHead(method, RelayedHeaders.read(head), length);
                 }
             }
         } catch (MalformedJsonException e) {

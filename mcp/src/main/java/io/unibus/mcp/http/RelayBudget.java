@@ -10,9 +10,9 @@ import java.util.concurrent.Semaphore;
  * Limits the bodies of all requests under way. It refuses instead of waiting, since a request may last as long as its server likes.
  * Thread-safe.
  */
-final class BodyBudget {
+final class RelayBudget {
     /** A body is held three times until its exchange ends, which fits into the launcher's heap. */
-    private static final int MOST_BYTES = 2 * RequestHead.MAX_BODY_BYTES;
+    private static final int MOST_BYTES = 2 * RelayedRequestHead.MAX_BODY_BYTES;
 
     /** The length up to which a body is not counted, so that large ones cannot keep out their own cancellations. */
     private static final int FREE_BYTES = 8 << 10;
