@@ -4,14 +4,11 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.node.TestNode;
 import io.unibus.protocol.Epoch;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.frame.SealedFrame;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,51 +23,25 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests an evil node that changes, repeats or drops frames on the bus: clients refuse the frames that were changed or
  * come again, and say what is missing.
  */
 @Timeout(60)
-final class EvilBusIT {
-    private static TestNode node;
-
-    @TempDir
-    private Path directory;
-
-    private EvilScene scene;
+final class EvilBusIT extends EvilSceneBase {
     private EvilBus bus;
     private WatchedPeer bob;
     private String subject;
 
-    @BeforeAll
-    static void start(@TempDir Path dataDir) {
-        node = TestNode.start(dataDir, Map.of());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     @BeforeEach
     void meet() throws Exception {
-        scene = EvilScene.open(node, directory, RoomPolicy.DEFAULT);
         bus = scene.evil.bus();
         bob = scene.bob;
         subject = scene.room.subject().value();
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        scene.close();
     }
 
     @Test

@@ -11,9 +11,7 @@ import io.unibus.client.call.CallRequest;
 import io.unibus.client.call.InstanceInfo;
 import io.unibus.client.call.OutgoingCall;
 import io.unibus.client.call.ServiceOffer;
-import io.unibus.node.TestNode;
 import io.unibus.protocol.BusSubjects;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.DirectHeader;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.FrameRefusedException;
@@ -22,7 +20,6 @@ import io.unibus.protocol.frame.InstanceId;
 import io.unibus.protocol.frame.InstanceKey;
 import io.unibus.protocol.message.CallId;
 import io.unibus.protocol.message.CallMessage;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,23 +33,15 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what an evil node and an evil member can do to the calls between Alice and Bob, and to Bob's view of who is there. */
 @Timeout(60)
-final class EvilCallsIT {
-    private static TestNode node;
-
-    @TempDir
-    private Path directory;
-
+final class EvilCallsIT extends EvilSceneBase {
     /** The bodies of the calls that {@link #echo} has handled. */
     private final List<String> ran = new CopyOnWriteArrayList<>();
 
@@ -61,23 +50,11 @@ final class EvilCallsIT {
         call.reply(call.text());
     };
 
-    private EvilScene scene;
     private EvilBus bus;
     private EvilMember mallory;
 
-    @BeforeAll
-    static void start(@TempDir Path dataDir) {
-        node = TestNode.start(dataDir, Map.of());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     @BeforeEach
     void meet() throws Exception {
-        scene = EvilScene.open(node, directory, RoomPolicy.DEFAULT);
         bus = scene.evil.bus();
         mallory = new EvilMember(node, scene, scene.mallory.identity());
     }
@@ -85,7 +62,6 @@ final class EvilCallsIT {
     @AfterEach
     void close() throws Exception {
         mallory.close();
-        scene.close();
     }
 
     /** Offers {@link #echo}, and returns the instance that does. */

@@ -11,7 +11,6 @@ import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobRequest;
-import io.unibus.node.TestNode;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.HistoryPolicy;
@@ -39,61 +38,37 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what an evil node and an evil member can do with the history of a room. */
 @Timeout(60)
-final class EvilHistoryIT {
+final class EvilHistoryIT extends EvilSceneBase {
     private static final RoomPolicy KEPT =
             RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofDays(1), 16 << 20));
 
-    private static TestNode node;
-    private static Path stored;
-
-    @TempDir
-    private Path directory;
-
-    private EvilScene scene;
     private EvilBus bus;
     private WatchedPeer bob;
     private String written;
     private String logged;
 
-    @BeforeAll
-    static void start(@TempDir Path dataDir) {
-        stored = dataDir;
-        node = TestNode.start(dataDir, Map.of());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
+    @Override
+    RoomPolicy policy() {
+        return KEPT;
     }
 
     @BeforeEach
     void meet() throws Exception {
-        scene = EvilScene.open(node, directory, KEPT);
         bus = scene.evil.bus();
         bob = scene.bob;
         written = BusSubjects.written(scene.room.id());
         logged = BusSubjects.logged(scene.room.id());
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        scene.close();
     }
 
     @Test
@@ -206,7 +181,7 @@ final class EvilHistoryIT {
                 Base64.getUrlEncoder().withoutPadding().encodeToString(key),
                 new String(scene.alice.identity().x25519PrivateKey(), ISO_8859_1));
 
-        for (Path root : List.of(stored, directory)) {
+        for (Path root : List.of(dataDir, directory)) {
             Files.walkFileTree(root, new SimpleFileVisitor<>() {
                 @Override
                 public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.unibus.node.TestNode;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
@@ -26,7 +25,6 @@ import io.unibus.protocol.chain.RoomLink;
 import io.unibus.protocol.frame.EpochFrameKey;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.SealedFrame;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -34,53 +32,27 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests that clients believe nothing that an evil node tells them over HTTP about rooms, unless an owner has signed it.
  */
 @Timeout(60)
-final class EvilNodeIT {
+final class EvilNodeIT extends EvilSceneBase {
     private static final SecureRandom random = new SecureRandom();
 
-    private static TestNode node;
-
-    @TempDir
-    private Path directory;
-
     private final Endpoint ghost = Identity.generate(random).endpoint();
-    private EvilScene scene;
     private EvilNode evil;
     private WatchedPeer bob;
     private RoomId room;
 
-    @BeforeAll
-    static void start(@TempDir Path dataDir) {
-        node = TestNode.start(dataDir, Map.of());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     @BeforeEach
     void meet() throws Exception {
-        scene = EvilScene.open(node, directory, RoomPolicy.DEFAULT);
         evil = scene.evil;
         bob = scene.bob;
         room = scene.room.id();
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        scene.close();
     }
 
     private static void assertForged(Runnable attempt, String message) {

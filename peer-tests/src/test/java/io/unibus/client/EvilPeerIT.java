@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-import io.unibus.node.TestNode;
 import io.unibus.protocol.EncodedLink;
 import io.unibus.protocol.EndpointSigner;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.InviteRequest;
 import io.unibus.protocol.MemberRole;
-import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.SealedKey;
 import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.chain.RoomLink;
@@ -20,60 +18,32 @@ import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.FrameSealer;
 import io.unibus.protocol.frame.ReplayGuard;
 import io.unibus.protocol.frame.SealedFrame;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests what an evil member, a former one and a thief can do to a peer: it refuses each attempt with the reason, and
  * shows nothing of it.
  */
 @Timeout(60)
-final class EvilPeerIT {
+final class EvilPeerIT extends EvilSceneBase {
     private static final SecureRandom random = new SecureRandom();
 
-    private static TestNode node;
-
-    @TempDir
-    private Path directory;
-
-    private EvilScene scene;
     private Identity alice;
     private Identity mallory;
 
-    @BeforeAll
-    static void start(@TempDir Path dataDir) {
-        node = TestNode.start(dataDir, Map.of());
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-    }
-
     @BeforeEach
     void meet() throws Exception {
-        scene = EvilScene.open(node, directory, RoomPolicy.DEFAULT);
         alice = scene.alice.identity();
         mallory = scene.mallory.identity();
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        scene.close();
     }
 
     private static byte[] seal(FrameSealer sealer, String text, ChainState state) {
