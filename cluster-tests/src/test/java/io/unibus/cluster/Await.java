@@ -1,6 +1,9 @@
 package io.unibus.cluster;
 
+import io.unibus.client.Polling;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -19,17 +22,10 @@ final class Await {
     }
 
     static <T> T value(String what, Duration limit, Supplier<Optional<T>> source) {
-        long begin = System.nanoTime();
-        while (true) {
-            Optional<T> value = source.get();
-            if (value.isPresent()) {
-                return value.get();
-            }
-            if (System.nanoTime() - begin > limit.toNanos()) {
-                throw new AssertionError("waited " + limit.toMillis() + " ms in vain for " + what);
-            }
-            pause(Duration.ofMillis(STEP_MILLIS));
-        }
+        List<T> found = new ArrayList<>();
+        Polling.everyMillis(STEP_MILLIS)
+                .await(what, limit, () -> source.get().map(found::add).isPresent());
+        return found.get(0);
     }
 
     /** Sleeps for a time, such as one chosen at random. To wait for a condition, use {@link #until}. */

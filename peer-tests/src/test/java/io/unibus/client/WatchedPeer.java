@@ -87,12 +87,8 @@ final class WatchedPeer implements ClientListener, AutoCloseable {
     }
 
     static void await(BooleanSupplier condition, String otherwise) throws InterruptedException {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline >= 0) {
-                throw new AssertionError("not within " + SOON.toSeconds() + " s: " + otherwise);
-            }
-            Thread.sleep(2);
+        if (!Polling.everyMillis(2).holdsWithin(SOON, condition::getAsBoolean)) {
+            throw new AssertionError("not within " + SOON.toSeconds() + " s: " + otherwise);
         }
     }
 

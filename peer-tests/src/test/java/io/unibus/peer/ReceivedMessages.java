@@ -1,6 +1,7 @@
 package io.unibus.peer;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.Polling;
 import io.unibus.client.RoomMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,12 +65,8 @@ final class ReceivedMessages implements Consumer<RoomMessage> {
 
     /** Requires that a condition holds for each text during a time. */
     void stays(Predicate<String> condition, Duration time) throws InterruptedException {
-        long deadline = System.nanoTime() + time.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            if (!texts().stream().allMatch(condition)) {
-                throw new AssertionError("heard " + texts());
-            }
-            Thread.sleep(10);
+        if (Polling.everyMillis(10).holdsWithin(time, () -> !texts().stream().allMatch(condition))) {
+            throw new AssertionError("heard " + texts());
         }
     }
 
@@ -79,14 +76,7 @@ final class ReceivedMessages implements Consumer<RoomMessage> {
         }
     }
 
-    private static boolean awaitAtMost(BooleanSupplier condition, Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline >= 0) {
-                return false;
-            }
-            Thread.sleep(5);
-        }
-        return true;
+    private static boolean awaitAtMost(BooleanSupplier condition, Duration limit) {
+        return Polling.everyMillis(5).holdsWithin(limit, condition::getAsBoolean);
     }
 }

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -111,10 +112,12 @@ final class GuidesIT {
     }
 
     private static void awaitValue(Object expected, Supplier<Object> actual) throws InterruptedException {
-        long begin = System.nanoTime();
-        while (!expected.equals(actual.get()) && System.nanoTime() - begin < LIMIT.toNanos()) {
-            Thread.sleep(10);
-        }
-        assertThat(actual.get()).isEqualTo(expected);
+        Awaitility.await()
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(10))
+                .atMost(LIMIT)
+                .until(actual::get, expected::equals);
     }
 }

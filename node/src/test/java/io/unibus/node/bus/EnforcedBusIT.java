@@ -7,6 +7,7 @@ import io.nats.client.AuthenticationException;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.unibus.client.Identity;
+import io.unibus.client.Polling;
 import io.unibus.client.Rooms;
 import io.unibus.node.TestNode;
 import io.unibus.node.bus.login.BusPermissions;
@@ -77,12 +78,8 @@ final class EnforcedBusIT {
         return rooms(owner).create(Optional.of(new Subject(subject)), OPEN);
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + BusClient.LIMIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(deadline);
-            Thread.sleep(2);
-        }
+    private static void await(String what, BooleanSupplier condition) {
+        Polling.everyMillis(2).await(what, BusClient.LIMIT, condition::getAsBoolean);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
+import io.unibus.client.Polling;
 import io.unibus.client.Rooms;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
@@ -95,12 +96,8 @@ final class NamedRoomsIT {
                 .connect();
     }
 
-    private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + SOON.toNanos();
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(deadline);
-            Thread.sleep(5);
-        }
+    private static void await(String what, Callable<Boolean> condition) {
+        Polling.everyMillis(5).await(what, SOON, condition);
     }
 
     private static boolean mayUse(RawBusClient client, Room room) throws IOException {

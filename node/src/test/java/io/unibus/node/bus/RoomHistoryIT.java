@@ -8,6 +8,7 @@ import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
 import io.unibus.client.Identity;
+import io.unibus.client.Polling;
 import io.unibus.client.Rooms;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
@@ -139,14 +140,14 @@ class RoomHistoryIT {
     }
 
     /** Waits until this number of messages is stored, since publishers get no acknowledgement. */
-    private void awaitStored(Identity identity, Room room, int count) throws Exception {
-        long deadline = System.nanoTime() + BusClient.LIMIT.toNanos();
-        while (!String.valueOf(count)
-                .equals(HistoryRequest.headers(node.http(), identity, path(room, "?limit=1"))
-                        .get("unibus-last-sequence"))) {
-            assertThat(System.nanoTime()).as("stored in time").isLessThan(deadline);
-            Thread.sleep(10);
-        }
+    private void awaitStored(Identity identity, Room room, int count) {
+        Polling.everyMillis(10)
+                .await(
+                        count + " stored messages",
+                        BusClient.LIMIT,
+                        () -> String.valueOf(count)
+                                .equals(HistoryRequest.headers(node.http(), identity, path(room, "?limit=1"))
+                                        .get("unibus-last-sequence")));
     }
 
     private static Message heard(Subscription subscription) throws InterruptedException {

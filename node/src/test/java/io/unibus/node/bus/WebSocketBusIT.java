@@ -9,6 +9,7 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.Polling;
 import io.unibus.client.RawWebSocket;
 import io.unibus.client.Rooms;
 import io.unibus.node.TestNode;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -167,11 +167,7 @@ class WebSocketBusIT {
 
             createRoom(carol, "team.new");
 
-            long deadline = System.nanoTime() + BusClient.LIMIT.toNanos();
-            while (!maySubscribe(client, "team.new")) {
-                assertThat(System.nanoTime()).isLessThan(deadline);
-                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-            }
+            Polling.everyMillis(10).await("the grant", BusClient.LIMIT, () -> maySubscribe(client, "team.new"));
         }
     }
 

@@ -2,6 +2,7 @@ package io.unibus.node.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.Polling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,12 +87,10 @@ final class DemoCommandIT {
     @Test
     void nothingIsLeftWhenItIsAskedToEnd() throws Exception {
         Process demo = start(temporary);
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!Files.readString(output).contains("\n3. ")) {
+        Polling.everyMillis(10).await("the third step", LIMIT, () -> {
             assertThat(demo.isAlive()).as(Files.readString(errors)).isTrue();
-            assertThat(System.nanoTime() - deadline).isNegative();
-            Thread.sleep(10);
-        }
+            return Files.readString(output).contains("\n3. ");
+        });
 
         demo.destroy();
 

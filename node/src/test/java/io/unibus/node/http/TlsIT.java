@@ -13,6 +13,7 @@ import io.unibus.cli.trust.PinnedTrust;
 import io.unibus.cli.trust.TrustedCa;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.Polling;
 import io.unibus.client.StatusClient;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
@@ -305,12 +306,8 @@ final class TlsIT {
         });
     }
 
-    private static void await(String what, Condition condition) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + Duration.ofSeconds(40).toNanos();
-        while (!condition.isMet()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(deadline);
-            Thread.sleep(100);
-        }
+    private static void await(String what, Condition condition) {
+        Polling.everyMillis(100).await(what, Duration.ofSeconds(40), condition::isMet);
     }
 
     private List<String> tlsProblems(SSLContext trust) throws IOException, InterruptedException {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -160,13 +161,12 @@ final class OverviewIT {
     }
 
     private static <T> T await(Supplier<T> source, Predicate<T> condition) throws InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        T value = source.get();
-        while (!condition.test(value) && System.nanoTime() - deadline < 0) {
-            Thread.sleep(100);
-            value = source.get();
-        }
-        assertThat(value).matches(condition);
-        return value;
+        return Awaitility.await()
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(100))
+                .atMost(LIMIT)
+                .until(source::get, condition);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
+import io.unibus.client.Polling;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
@@ -140,17 +141,13 @@ public final class ServiceScene implements AutoCloseable {
     /** Waits until the processes whose pids a line has are gone, or zombies. */
     public static void awaitGone(String pids) throws InterruptedException {
         assertThat(pids).matches("\\d+( \\d+)*");
-        long deadline = System.nanoTime() + SOON.toNanos();
-        for (String pid : pids.split(" ", -1)) {
-            while (ProcessHandle.of(Long.parseLong(pid))
-                    .flatMap(process -> process.info().command())
-                    .isPresent()) {
-                assertThat(System.nanoTime() - deadline)
-                        .as("process %s of %s lives", pid, pids)
-                        .isNegative();
-                Thread.sleep(10);
-            }
-        }
+        Polling.everyMillis(10)
+                .await(
+                        "the end of the processes " + pids,
+                        SOON,
+                        () -> Stream.of(pids.split(" ", -1))
+                                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+                                .allMatch(process -> process.info().command().isEmpty()));
     }
 
     @Override

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,17 +263,13 @@ public final class Servers implements AutoCloseable {
 
     /** Waits for a condition, and fails after the limit. */
     public static void await(String what, Duration limit, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("no " + what + " within " + limit);
-            }
-            try {
-                Thread.sleep(5);
-            } catch (InterruptedException e) {
-                throw interrupted(e);
-            }
-        }
+        Awaitility.await(what)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(limit)
+                .until(condition::getAsBoolean, Boolean::booleanValue);
     }
 
     @Override

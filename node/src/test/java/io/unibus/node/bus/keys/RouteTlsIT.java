@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.bootstrap.PeerAddress;
 import io.unibus.bootstrap.PeerProbes;
 import io.unibus.bootstrap.ProbeResult;
+import io.unibus.client.Polling;
 import io.unibus.embeddednats.ClusterConfig;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.embeddednats.InstalledBinary;
@@ -190,14 +191,10 @@ final class RouteTlsIT {
         assertThat(said).noneMatch(line -> line.startsWith(server + ": ") && line.contains("Route connection created"));
     }
 
-    private void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime())
-                    .as(what + "; said: " + String.join("\n", said))
-                    .isLessThan(deadline);
-            Thread.sleep(20);
-        }
+    private void await(String what, BooleanSupplier condition) {
+        assertThat(Polling.everyMillis(20).holdsWithin(LIMIT, condition::getAsBoolean))
+                .as(what + "; said: " + String.join("\n", said))
+                .isTrue();
     }
 
     private void start(String name, HostPort listen, HostPort route, Optional<ClusterAuthority.Leaf> certificate) {

@@ -2,6 +2,7 @@ package io.unibus.node.http.bus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.Polling;
 import io.unibus.client.RawWebSocket;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.bus.system.ConnectionId;
@@ -87,12 +88,8 @@ class BusUpgradeIT {
         return client;
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + LONG.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            Thread.sleep(2);
-        }
+    private static void await(BooleanSupplier condition) {
+        Polling.everyMillis(2).await("a condition", LONG, condition::getAsBoolean);
     }
 
     @Test

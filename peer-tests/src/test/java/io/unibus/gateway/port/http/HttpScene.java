@@ -3,6 +3,7 @@ package io.unibus.gateway.port.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
+import io.unibus.client.Polling;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.gateway.forward.HttpTarget;
@@ -24,8 +25,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** A room in which Bob exposes the sockets of a test as HTTP ports. Closing it ends all that it has made. */
@@ -107,11 +106,7 @@ final class HttpScene {
     }
 
     static void await(BooleanSupplier condition) {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofMillis(SOON_MILLIS));
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
-        }
+        Polling.everyMillis(5).await("a condition", Duration.ofMillis(SOON_MILLIS), condition::getAsBoolean);
     }
 
     Wire connect(HttpListener listener) throws IOException {
