@@ -27,6 +27,7 @@ final class ReleasedTree {
             git -C "$root" archive "$commit" | tar -x -m -C "$tree"
             cp -R "$root/embedded-nats/.nats-server" "$tree/embedded-nats/"
             mvn -B -q -f "$tree/pom.xml" -pl node -am -Plauncher package
+            env -u UNIBUS_JAR "$tree/bin/unibus" version # records class data
             touch "$tree/built"
             """;
 
