@@ -129,18 +129,6 @@
         <artifactId>jnats</artifactId>
         <version>2.26.4</version>
       </dependency>
-      <!-- Parses cron lines. Its parser needs no SLF4J, which would print a warning in programs without a provider. -->
-      <dependency>
-        <groupId>com.cronutils</groupId>
-        <artifactId>cron-utils</artifactId>
-        <version>9.2.1</version>
-        <exclusions>
-          <exclusion>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-api</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
       <!-- BouncyCastle LTS, of the version that jnats brings: Ed25519, 5 to 18 times as fast as the JDK's. -->
       <dependency>
         <groupId>org.bouncycastle</groupId>

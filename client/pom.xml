@@ -29,10 +29,6 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-lts8on</artifactId>
     </dependency>
-    <dependency>
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
-    </dependency>
     <!-- Only in tests: the peers of the vectors, and the form in which vectors are written. -->
     <dependency>
       <groupId>io.unibus</groupId>

@@ -1,8 +1,7 @@
 /** The client library of unibus. A program on the module path needs only {@code requires io.unibus.client}. */
-@SuppressWarnings("requires-automatic") // jnats and cron-utils have no module descriptor
+@SuppressWarnings("requires-automatic") // jnats has no module descriptor
 module io.unibus.client {
     requires transitive io.unibus.protocol;
-    requires com.cronutils;
     requires io.nats.jnats;
     requires java.net.http;
     requires jdk.security.auth;

@@ -21,7 +21,6 @@ final class ModulePathIT {
             "io.unibus.client.UnibusClient",
             "io.unibus.protocol.Endpoint",
             "io.nats.client.Connection",
-            "com.cronutils.parser.CronParser",
             "org.bouncycastle.crypto.Signer",
             "com.fasterxml.jackson.core.JsonParser",
             "org.greenbytes.http.sfv.Parser",

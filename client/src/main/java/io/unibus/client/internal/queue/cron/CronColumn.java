@@ -1,46 +1,36 @@
 package io.unibus.client.internal.queue.cron;
 
-import com.cronutils.model.field.CronFieldName;
-import com.cronutils.model.field.constraint.FieldConstraintsBuilder;
-import com.cronutils.model.field.expression.Always;
-import com.cronutils.model.field.expression.Between;
-import com.cronutils.model.field.expression.Every;
-import com.cronutils.model.field.expression.FieldExpression;
-import com.cronutils.model.field.expression.On;
-import com.cronutils.model.field.value.FieldValue;
-import com.cronutils.model.field.value.IntegerFieldValue;
-import com.cronutils.parser.CronParserField;
 import io.unibus.protocol.MalformedException;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * A field of a cron line, with the values that it allows. Only the parser of cron-utils is used: its computation of
- * times needs SLF4J, which prints a warning in every program that has no provider for it.
- */
+/** A field of a cron line, with the values that it allows. */
 enum CronColumn {
-    SECOND(CronFieldName.SECOND, 0, 59, ""),
-    MINUTE(CronFieldName.MINUTE, 0, 59, ""),
-    HOUR(CronFieldName.HOUR, 0, 23, ""),
-    DAY_OF_MONTH(CronFieldName.DAY_OF_MONTH, 1, 31, ""),
-    MONTH(CronFieldName.MONTH, 1, 12, " or JAN to DEC"),
-    DAY_OF_WEEK(CronFieldName.DAY_OF_WEEK, 0, 7, " or SUN to SAT");
+    SECOND(0, 59),
+    MINUTE(0, 59),
+    HOUR(0, 23),
+    DAY_OF_MONTH(1, 31),
+    MONTH(1, 12, "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"),
+    DAY_OF_WEEK(0, 7, "SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT");
 
-    /** The part of the parser's syntax that a crontab has. */
     private static final Pattern CRONTAB_ITEM =
-            Pattern.compile("(\\*|([0-9]+|[A-Z]{3})(-([0-9]+|[A-Z]{3}))?)(/[0-9]+)?");
+            Pattern.compile("(\\*|(?<from>[0-9]+|[A-Z]{3})(-(?<to>[0-9]+|[A-Z]{3}))?)(/(?<step>[0-9]+))?");
 
-    private final CronFieldName field;
     private final int first;
     private final int last;
-    private final String names;
 
-    CronColumn(CronFieldName field, int first, int last, String names) {
-        this.field = field;
+    /** The names of the values, from the first on. */
+    @SuppressWarnings("ImmutableEnumChecker") // made by List.of
+    private final List<String> names;
+
+    CronColumn(int first, int last, String... names) {
         this.first = first;
         this.last = last;
-        this.names = names;
+        this.names = List.of(names);
     }
 
     /**
@@ -49,44 +39,32 @@ enum CronColumn {
      * @throws MalformedException when the text is not valid for this field
      */
     BitSet parse(String text) {
-        CronParserField parser = new CronParserField(
-                field,
-                FieldConstraintsBuilder.instance()
-                        .forField(field)
-                        .withValidRange(first, last)
-                        .createConstraintsInstance());
         BitSet values = new BitSet();
         try {
             for (String item : text.toUpperCase(Locale.ROOT).split(",", -1)) {
-                require(CRONTAB_ITEM.matcher(item).matches());
-                select(parser.parse(item).getExpression(), values);
+                select(item, values);
             }
         } catch (IllegalArgumentException e) {
             throw new MalformedException(
                     "cron line",
                     "its " + name().toLowerCase(Locale.ROOT).replace('_', ' ') + " '" + text + "' is not valid: use "
-                            + first + " to " + last + names
+                            + first + " to " + last
+                            + (names.isEmpty() ? "" : " or " + names.get(0) + " to " + names.get(names.size() - 1))
                             + ", *, a list like 1,3, a rising range like 1-5, or a step like */2");
         }
         return values;
     }
 
-    private void select(FieldExpression item, BitSet values) {
-        FieldExpression range = item instanceof Every every ? every.getExpression() : item;
-        int step = item instanceof Every every ? every.getPeriod().getValue() : 1;
-        int from = first;
-        int to = last;
-        if (range instanceof Between between) {
-            from = number(between.getFrom());
-            to = number(between.getTo());
-        } else if (range instanceof On on) {
-            from = number(on.getTime());
-            to = item instanceof Every ? last : from;
-        } else {
-            require(range instanceof Always);
-        }
-        if (this == DAY_OF_WEEK && from == last && (to < last || (range instanceof On && item instanceof Every))) {
-            from = first; // the parser reads SUN as 7
+    private void select(String text, BitSet values) {
+        Matcher item = CRONTAB_ITEM.matcher(text);
+        require(item.matches());
+        boolean hasStep = item.group("step") != null;
+        boolean isOpenEnded = item.group("to") == null && (hasStep || item.group("from") == null);
+        int step = hasStep ? Integer.parseInt(item.group("step")) : 1;
+        int from = item.group("from") == null ? first : number(item.group("from"));
+        int to = isOpenEnded ? last : number(Objects.requireNonNullElse(item.group("to"), item.group("from")));
+        if (this == DAY_OF_WEEK && from == last && (to < last || isOpenEnded)) {
+            from = first; // Sunday begins this range
         }
         require(from <= to && step >= 1 && step <= last - first + 1);
         for (int value = from; value <= to; value += step) {
@@ -94,8 +72,12 @@ enum CronColumn {
         }
     }
 
-    private int number(FieldValue<?> value) {
-        int number = value instanceof IntegerFieldValue integer ? integer.getValue() : -1;
+    /** Reads a number or a name. SUN is 7, so that it can end a range. */
+    private int number(String text) {
+        if (names.contains(text)) {
+            return text.equals("SUN") ? last : first + names.indexOf(text);
+        }
+        int number = Integer.parseInt(text);
         require(number >= first && number <= last);
         return number;
     }
