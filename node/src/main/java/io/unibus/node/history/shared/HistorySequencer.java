@@ -113,8 +113,12 @@ final class HistorySequencer {
         @Nullable
         RecordMark doubted;
 
-        Lane(RoomId room) {
+        /** When the leader was last asked for the head with success; at first, a time before all messages. */
+        long askedNanos;
+
+        Lane(RoomId room, long firstNanos) {
             this.room = room;
+            this.askedNanos = firstNanos - 1;
         }
     }
 
@@ -159,7 +163,7 @@ final class HistorySequencer {
 
     synchronized void offer(RoomId room, RoomBacklog.Waiting message) {
         Lane known = lanes.get(room);
-        Lane lane = known == null ? new Lane(room) : known;
+        Lane lane = known == null ? new Lane(room, message.sinceNanos()) : known;
         // After a long pause, the publisher may have stored the message through another node.
         boolean isStale = message.sinceNanos() - lastTick > MOST_AGE_NANOS || message.sinceNanos() - drainedAt < 0;
         if (isStale || lane.backlog.bytes() + message.bytes() > (MOST_WAITING_BYTES - waitingBytes) / 2) {
@@ -256,13 +260,18 @@ final class HistorySequencer {
         long now = nanoTime.getAsLong();
         boolean isFull = isRefused.test(lane.room);
         lane.backlog.dropWhile(first -> isFull || now - first.sinceNanos() > MOST_AGE_NANOS);
-        recount(lane);
         Optional<SharedIndex.Known> known =
                 index.find(lane.room).filter(room -> !room.head().equals(lane.doubted));
+        if (known.isPresent()
+                && !known.get().head().isUnfinished()
+                && !lane.backlog.skipConflicts(known.get().head(), lane.askedNanos)) {
+            known = Optional.empty();
+        }
+        recount(lane);
         if (lane.backlog.isEmpty()) {
             lanes.remove(lane.room);
         } else if (known.isEmpty() || clock.apply(known.get().room().shard()).isEmpty()) {
-            heads.load(lane.room, outcome -> loaded(lane, outcome));
+            heads.load(lane.room, outcome -> loaded(lane, now, outcome));
         } else if (known.get().isFlooding()
                 || known.get().head().isUnfinished()
                 || (yielded.containsKey(lane.room) && lane.losses < MOST_LOSSES)) {
@@ -273,12 +282,13 @@ final class HistorySequencer {
         return Optional.empty();
     }
 
-    private synchronized void loaded(Lane lane, Loading outcome) {
+    private synchronized void loaded(Lane lane, long askedNanos, Loading outcome) {
         lane.doubted = null;
         lane.backlog.dropWhile(first -> outcome == Loading.NOT_SHARED);
         if (outcome == Loading.FAILED) {
             resting.put(lane.room, lane);
         } else {
+            lane.askedNanos = askedNanos;
             advance(lane);
         }
     }
@@ -299,10 +309,6 @@ final class HistorySequencer {
     }
 
     private synchronized void launch(Flight flight) {
-        if (flight.write().count() == 0) {
-            advance(flight.lane());
-            return;
-        }
         String subject = inbox + writes++;
         flights.put(subject, flight);
         flight.window().bytes += flight.weight();

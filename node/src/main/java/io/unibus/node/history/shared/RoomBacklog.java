@@ -83,9 +83,17 @@ final class RoomBacklog {
         }
     }
 
-    /** Returns the write of the first messages, which stay until they are dropped. It has no record if none is left. */
+    /**
+     * Drops the first messages that expect another head, and returns whether the next may follow this one. A message that arrived
+     * after the leader was asked stays, since its publisher may know a record that this node has missed.
+     */
+    boolean skipConflicts(RecordMark head, long askedNanos) {
+        dropWhile(first -> !first.mayFollow(head) && first.sinceNanos() - askedNanos <= 0);
+        return !waiting.isEmpty() && waiting.element().mayFollow(head);
+    }
+
+    /** Returns the write of the first messages, which stay until they are dropped. */
     ShardWrite draft(SharedRoom room, RecordMark head, long now) {
-        dropWhile(first -> !first.mayFollow(head));
         ShardWrite write = new ShardWrite(room, head);
         for (Waiting next : waiting) {
             if (write.isFull() || (singles > 0 && write.count() == 1) || !next.mayFollow(write.last())) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,12 +30,16 @@ final class HistorySequencerTest {
     private final SharedIndex index = new SharedIndex();
     private final List<Sent> sent = new ArrayList<>();
     private final List<RoomId> loaded = new ArrayList<>();
+    private final List<Consumer<HistorySequencer.Loading>> outcomes = new ArrayList<>();
     private final RecordMark start = RecordMark.before(1).at(1);
     private long sequence = 10;
     private final HistorySequencer sequencer = new HistorySequencer(
             index,
             room -> false,
-            (room, outcome) -> loaded.add(room),
+            (room, outcome) -> {
+                loaded.add(room);
+                outcomes.add(outcome);
+            },
             (subject, replyTo, headers, body) ->
                     sent.add(new Sent(subject, Optional.ofNullable(replyTo), headers, body)),
             "inbox.",
@@ -105,6 +110,20 @@ final class HistorySequencerTest {
         pass(1);
         assertThat(loaded).containsExactly(ROOM.id());
         assertThat(sent).hasSize(1);
+    }
+
+    @Test
+    void theLeaderIsAskedBeforeAMessageIsDroppedForItsCondition() {
+        for (String expected : List.of("7", "1")) {
+            sequencer.offer(
+                    ROOM.id(),
+                    new RoomBacklog.Waiting(PeerMessage.NONE, UUID.randomUUID(), Optional.of(expected), nanos.get()));
+        }
+        index.stored(ROOM, start.next(1, 1, 50).at(3));
+        outcomes.get(0).accept(HistorySequencer.Loading.LOADED);
+
+        assertThat(loaded).hasSize(1);
+        assertThat(sent).extracting(one -> one.record().mark().position()).containsExactly(2L);
     }
 
     @Test
