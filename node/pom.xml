@@ -95,6 +95,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-protocol</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>com.networknt</groupId>
       <artifactId>json-schema-validator</artifactId>
       <scope>test</scope>
