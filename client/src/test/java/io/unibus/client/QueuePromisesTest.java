@@ -64,6 +64,52 @@ final class QueuePromisesTest {
     }
 
     @Test
+    void workerThatFellBehindDoesNotBlameTheNodeForTheRecordOfAnEndedJob() {
+        JobHandle job = scene.submit(JOB);
+        scene.trim();
+        SimulatedPeer dave = scene.started(world.invite(scene.room, "dave"));
+        endBeforeItsFrameIsShown(job, dave);
+        scene.work(dave, Duration.ZERO);
+        time.pass(LONG);
+
+        assertFails(CallException.CANCELLED, job);
+        assertThat(dave.faults).isEmpty();
+    }
+
+    @Test
+    void workerThatFellBehindDoesNotBlameTheNodeForTheStepOfAnEndedJob() {
+        JobHandle job = scene.submit(JOB);
+        scene.work(bob, running -> running.sleep("nap", LONG));
+        bob.stop();
+        scene.trim();
+        SimulatedPeer dave = scene.started(world.invite(scene.room, "dave"));
+        List<String> errors = new ArrayList<>();
+        scene.work(dave, running -> {
+            endBeforeItsFrameIsShown(job, dave);
+            try {
+                running.sleep("nap", LONG);
+            } catch (CallException e) {
+                errors.add(e.code());
+            }
+        });
+        time.pass(LONG.multipliedBy(2));
+
+        assertThat(errors).containsExactly(CallException.CANCELLED);
+    }
+
+    /** Holds up a worker's request for a frame until the job has ended behind its back, so that the frame is rightly gone. */
+    private void endBeforeItsFrameIsShown(JobHandle job, SimulatedPeer worker) {
+        scene.storage.shown = frame -> {
+            scene.isolate(worker);
+            job.cancel();
+            scene.work(carol, Duration.ZERO);
+            assertFails(CallException.CANCELLED, job);
+            time.after(MOMENT, worker.network::heal);
+            return Optional.empty();
+        };
+    }
+
+    @Test
     void fullQueueRefusesJobsUntilOneHasEnded() {
         JobRequest large = JOB.text("x".repeat(400_000));
         JobHandle first = scene.submit(large);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 final class QueueSimulationTest {
     @Test
     void queueKeepsItsPromises() {
-        SimulationSeeds seeds = SimulationSeeds.of(8, 35);
+        SimulationSeeds seeds = SimulationSeeds.of(8, 35, 198, 238);
         Set<String> covered = new TreeSet<>();
         seeds.playEach(seed -> {
             QueueScenario scenario = new QueueScenario(seed);

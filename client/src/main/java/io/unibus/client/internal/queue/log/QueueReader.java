@@ -182,13 +182,18 @@ public final class QueueReader implements LaneFollower {
         return waiter.event();
     }
 
+    /** Returns the event that the ledger has all that the log has now. */
+    public CompletableFuture<Boolean> catchUp() {
+        return readUpTo(Long.MAX_VALUE);
+    }
+
     /** Recomputes the ledger in the background, unless it began where the log does. Returns the event that this is done. */
     CompletableFuture<Boolean> audit() {
         synchronized (this) {
             isAuditDue = true;
             state = state == State.FOLLOWING ? State.AUDITING : state;
         }
-        return readUpTo(Long.MAX_VALUE);
+        return catchUp();
     }
 
     /**
@@ -201,7 +206,7 @@ public final class QueueReader implements LaneFollower {
         AtomicLong reached = new AtomicLong(live.position());
         BoundedWaits.awaitRead(
                 runtime,
-                readUpTo(Long.MAX_VALUE),
+                catchUp(),
                 "queue " + host.epochs().room(),
                 () -> reached.getAndSet(live.position()) != reached.get()
                         || host.pages().isReading()

@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class QueueAttempt {
     static final String CONTENT_MISSING = "content-missing";
 
+    private static final String LOST = "this worker has lost the job";
     private static final long PROGRESS_INTERVAL = Duration.ofSeconds(1).toNanos();
     private static final long LONGEST_BACKOFF = Duration.ofHours(1).toMillis();
 
@@ -88,13 +89,25 @@ final class QueueAttempt {
     }
 
     /** Returns the job in the present ledger, if this attempt holds it. */
-    Optional<LedgerJob> held() {
+    private Optional<LedgerJob> held() {
         synchronized (live) {
             return live.state()
                     .job(job.id())
                     .filter(now -> now.status() == LedgerJob.Status.RUNNING
                             && now.token() == token
                             && now.worker().orElseThrow().equals(log.writer().id()));
+        }
+    }
+
+    /** Returns the job if this attempt holds it. Otherwise cancels the attempt at once, so that its end is no failure of the handler. */
+    Optional<LedgerJob> heldOrCancel() {
+        synchronized (live) {
+            Optional<LedgerJob> held = held();
+            if (held.isEmpty()) {
+                run.discard(new CallException(CallException.CANCELLED, LOST));
+                decide(new QueueRecord.Release(job.id(), token, 0));
+            }
+            return held;
         }
     }
 
@@ -145,7 +158,7 @@ final class QueueAttempt {
             }
             Optional<LedgerJob> held = held();
             if (held.isEmpty()) {
-                stop("this worker has lost the job", BoundedWaits.FOR_EVER);
+                stop(LOST, BoundedWaits.FOR_EVER);
                 return !isRunning;
             }
             if (held.get().isCancelling()) {

@@ -52,7 +52,7 @@ final class QueuedJob implements IncomingJob {
     /** Fetches the content of an attempt, and then runs its handler on a thread of its own. */
     static void start(QueueLog log, QueueAttempt attempt, JobHandler handler) {
         CompletableFuture<Optional<FrameCache.SignedRecord>> content =
-                log.records().readTaken(attempt.job.source());
+                catchUpIfMissing(log, log.records().readTaken(attempt.job.source()));
         var unused = attempt.decided().thenRun(() -> content.cancel(false));
         var unusedToo = content.whenCompleteAsync(
                 (found, failure) -> {
@@ -65,11 +65,23 @@ final class QueuedJob implements IncomingJob {
                 log.host().runtime().executor(ClientRuntime.Work.CALLS));
     }
 
+    /** Delays the answer that a record is gone until the ledger can tell whether its job has ended meanwhile. */
+    private static <T> CompletableFuture<Optional<T>> catchUpIfMissing(
+            QueueLog log, CompletableFuture<Optional<T>> read) {
+        CompletableFuture<Optional<T>> answer = read.thenCompose(
+                found -> found.isPresent() ? read : log.reader().catchUp().thenApply(done -> found));
+        var unused = answer.whenComplete((found, failure) -> read.cancel(false));
+        return answer;
+    }
+
     /** Runs the handler only on what the submitter has signed, whatever a checkpoint has said about the job. */
     private static Optional<HandlerRun.Outcome> run(
             QueueLog log, QueueAttempt attempt, Optional<FrameCache.SignedRecord> found, JobHandler handler) {
         QueueRecord.Submit record = found.flatMap(signed -> QueueLog.submissionOf(attempt.job, signed))
                 .orElse(null);
+        if (record == null && attempt.heldOrCancel().isEmpty()) {
+            return Optional.empty();
+        }
         if (record == null) {
             CallException missing = missing("the signed record of job " + attempt.job.id());
             log.host().reports().handlerFailed(missing);
@@ -180,7 +192,8 @@ final class QueuedJob implements IncomingJob {
                 .filter(step -> step.name().equals(name))
                 .findFirst()
                 .map(step -> {
-                    QueueRecord found = await(log.records().read(step.value()))
+                    QueueRecord found = await(
+                                    catchUpIfMissing(log, log.records().read(step.value())))
                             .map(FrameCache.SignedRecord::record)
                             .orElse(null);
                     if (found instanceof QueueRecord.Step stored
@@ -188,6 +201,7 @@ final class QueuedJob implements IncomingJob {
                             && stored.name().equals(name)) {
                         return partOf(stored.value());
                     }
+                    var unused = stepsSoFar(); // throws if the job was lost, whose steps may then be gone
                     throw missing("a step of job " + job.id());
                 });
     }
@@ -205,9 +219,8 @@ final class QueuedJob implements IncomingJob {
             synchronized (live) {
                 requireUndecided();
                 if (live.isCurrent()) {
-                    return attempt.held()
-                            .orElseThrow(
-                                    () -> new CallException(CallException.CANCELLED, "this worker has lost the job"))
+                    return attempt.heldOrCancel()
+                            .orElseThrow(() -> cancellation().orElseThrow())
                             .steps();
                 }
             }
