@@ -48,6 +48,17 @@ public final class BusSubjects {
         return "_L." + room.value();
     }
 
+    /** Returns the room of {@code _W.<room>} or {@code _L.<room>}; empty for any other text. */
+    public static Optional<RoomId> roomOfHistorySubject(String subject) {
+        try {
+            return subject.startsWith("_W.") || subject.startsWith("_L.")
+                    ? Optional.of(new RoomId(subject.substring("_W.".length())))
+                    : Optional.empty();
+        } catch (MalformedException e) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns {@code _R.<room>.>}, on which members of a room send each other requests. */
     public static String requests(RoomId room) {
         return "_R." + room.value() + ".>";

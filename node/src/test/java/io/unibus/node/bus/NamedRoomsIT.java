@@ -32,6 +32,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -215,6 +217,46 @@ final class NamedRoomsIT {
             assertThat(disconnections).isEmpty();
             await("all messages arrive", () -> heard.size() >= sent.size());
             assertThat(heard).isEqualTo(sent);
+        }
+    }
+
+    @Test
+    void roomForEachTaskCostsTheOtherRoomsNoMessageAndNoCall() throws Exception {
+        RoomPolicy kept = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(1), 1 << 20));
+        try (UnibusClient owner = connect(alice);
+                UnibusClient bot = connect(bob)) {
+            BusRoom live = owner.createRoom();
+            live.invite(bob.endpoint());
+            List<String> heard = new CopyOnWriteArrayList<>();
+            bot.room(live.id()).subscribe(message -> heard.add(message.text()));
+            bot.room(live.id()).serve("echo", call -> call.reply(call.text()));
+            Supplier<BusRoom> task = () -> {
+                BusRoom room = bot.createRoom(Optional.empty(), kept);
+                assertThat(room.publish("task")).succeedsWithin(SOON);
+                return room;
+            };
+            BusRoom moving = Stream.generate(task).limit(12).toList().get(11);
+            moving.invite(alice.endpoint());
+            List<String> stored = new CopyOnWriteArrayList<>();
+            moving.subscribe(message -> stored.add(message.text()));
+            CompletableFuture<List<BusRoom>> tasks = CompletableFuture.supplyAsync(
+                    () -> Stream.generate(task).limit(55).toList());
+
+            List<String> sent = new ArrayList<>();
+            while (!tasks.isDone()) {
+                String text = "message " + sent.size();
+                sent.add(text);
+                assertThat(live.publish(text)).succeedsWithin(SOON);
+                assertThat(owner.room(moving.id()).publish(text)).succeedsWithin(SOON);
+                assertThat(live.request("echo", text).text()).isEqualTo(text);
+            }
+
+            assertThat(tasks.get())
+                    .allSatisfy(room -> assertThat(room.publish("again")).succeedsWithin(SOON));
+            await("all messages arrive", () -> heard.size() >= sent.size() && stored.size() >= sent.size());
+            assertThat(heard).isEqualTo(sent);
+            assertThat(stored).isEqualTo(sent);
+            assertThat(disconnections).isEmpty();
         }
     }
 

@@ -85,6 +85,17 @@ public final class BusDataPort extends SocketDataPort {
         }
     }
 
+    /** Wakes the reader of a connection that is being closed. With TLS, jnats would not, and then wait a second for it. */
+    @Override
+    public void shutdownInput() throws IOException {
+        @Nullable Socket below = plain;
+        if (below == null) {
+            super.shutdownInput();
+        } else {
+            below.shutdownInput();
+        }
+    }
+
     @Override
     public void upgradeToSecure() throws IOException {
         String name = attempt().address().getHost().replaceAll("[\\[\\]]", "");

@@ -19,6 +19,16 @@ public record BusServers(List<URI> addresses, Set<URI> given, List<BusNode> node
         nodes = List.copyOf(nodes);
     }
 
+    /** Returns these with only one of their addresses. */
+    BusServers only(String address) {
+        return new BusServers(
+                addresses.stream()
+                        .filter(each -> each.toString().equals(address))
+                        .toList(),
+                given,
+                nodes);
+    }
+
     /**
      * Returns whether the server that greets at an address belongs to this bus. This guards against a mix-up, not against an
      * attacker, which takes TLS. Names are not unique beyond a cluster, so one suffices only for a node that lists no id, and

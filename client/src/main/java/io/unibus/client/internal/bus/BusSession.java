@@ -216,7 +216,13 @@ public final class BusSession implements AutoCloseable {
                 .toList();
         BusLink next;
         try {
-            next = connector.connect(nodes.servers(lostServer), grants.beginLogin(rooms), new LinkEvents());
+            next = LinkGroup.connect(
+                    connector,
+                    nodes.servers(lostServer),
+                    grants.beginLogin(rooms),
+                    new LinkEvents(),
+                    this::retryDenied,
+                    runtime::nanoTime);
         } catch (IOException e) {
             noteFailure(e);
             inquiry.request();
@@ -348,14 +354,23 @@ public final class BusSession implements AutoCloseable {
                 grants.stopRequests();
             }
             long denial = denials.incrementAndGet();
-            subscribed.forEach((name, each) -> {
-                if ((name.equals(subject) || each.subject().publishesOn(subject))
-                        && denied.putIfAbsent(name, denial) == null) {
-                    each.subject().denied();
-                    each.subject().room().ifPresent(this::deniedRoom);
-                    runtime.schedule(each.retries().next(), () -> retry(name, denial));
-                }
-            });
+            Subscribed heard = subscribed.get(subject);
+            if (heard != null) {
+                deny(heard, denial);
+            } else {
+                subscribed.values().stream()
+                        .filter(each -> each.subject().publishesOn(subject))
+                        .forEach(each -> deny(each, denial));
+            }
+        }
+
+        private void deny(Subscribed subscription, long denial) {
+            GrantedSubject subject = subscription.subject();
+            if (denied.putIfAbsent(subject.subject(), denial) == null) {
+                subject.denied();
+                subject.room().ifPresent(this::deniedRoom);
+                runtime.schedule(subscription.retries().next(), () -> retry(subject.subject(), denial));
+            }
         }
 
         private void deniedRoom(RoomId room) {

@@ -21,6 +21,9 @@ final class RoomGrants {
     /** Longer than a grant takes beside some thousand connections. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /** Limits the expected rooms that are asked for, so that they leave space in a connection for those that are opened. */
+    private static final int MAX_REQUESTED_AHEAD = 1_000;
+
     /** The rooms that were joined before and may be opened soon, the newest first. */
     private final Set<RoomId> expected = new LinkedHashSet<>();
 
@@ -64,7 +67,7 @@ final class RoomGrants {
     synchronized List<RoomId> takeRequest() {
         if (!toRequest.isEmpty() && !hasRequestedExpected) {
             hasRequestedExpected = true;
-            toRequest.addAll(expected);
+            expected.stream().limit(MAX_REQUESTED_AHEAD).forEach(toRequest::add);
         }
         List<RoomId> rooms = takesRequests ? List.copyOf(toRequest) : List.of();
         toRequest.clear();

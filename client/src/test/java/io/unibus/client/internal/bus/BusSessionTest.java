@@ -81,6 +81,12 @@ final class BusSessionTest {
         }
     }
 
+    private void assertUses(RecordingLink link) {
+        assertThat(session.link().orElseThrow().publish("probe", "", new byte[0]))
+                .isTrue();
+        assertThat(link.published).hasSize(1);
+    }
+
     private void openWithRoom() {
         session.open(hints);
         session.subscribe(room);
@@ -103,7 +109,7 @@ final class BusSessionTest {
         nodes.link().close();
         runtime.pass(Duration.ofMinutes(1));
 
-        assertThat(session.link()).contains(nodes.links.get(1));
+        assertUses(nodes.links.get(1));
         assertThat(ends).isEmpty();
     }
 
@@ -187,7 +193,7 @@ final class BusSessionTest {
         session.checkLink();
         runtime.runReady();
 
-        assertThat(session.link()).contains(nodes.links.get(1));
+        assertUses(nodes.links.get(1));
     }
 
     @Test

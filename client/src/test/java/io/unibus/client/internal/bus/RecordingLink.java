@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 /** A link whose server is the test: it records what the client does, and delivers what the test says. Thread-safe. */
 public final class RecordingLink implements BusLink {
@@ -21,6 +22,9 @@ public final class RecordingLink implements BusLink {
 
     /** The subjects whose subscription the server denies. */
     public final Set<String> forbidden = ConcurrentHashMap.newKeySet();
+
+    /** Decides about the subscriptions that are not {@link #forbidden}. */
+    public volatile Predicate<String> permits = subject -> true;
 
     /** The number of flushes from now on that get no answer. */
     public final AtomicInteger unansweredFlushes = new AtomicInteger();
@@ -93,7 +97,7 @@ public final class RecordingLink implements BusLink {
 
     @Override
     public void subscribe(String subject) {
-        if (forbidden.contains(subject)) {
+        if (forbidden.contains(subject) || !permits.test(subject)) {
             events.denied(subject);
         } else {
             subscriptions.add(subject);
