@@ -205,7 +205,11 @@ final class ConfigText {
         Stream<String> services = config.links().stream()
                 .filter(link -> link.to().equals(account.name()))
                 .map(link -> serviceExport(link.targetSubject(), link.relay(config.links())));
-        return Stream.concat(streams, services).toList();
+        Stream<String> forwarded = config.forwards().stream()
+                .filter(forward -> forward.to().equals(account.name()))
+                .map(forward -> serviceExport(forward.targetSubject(), forward.from()))
+                .distinct();
+        return Stream.concat(streams, Stream.concat(services, forwarded)).toList();
     }
 
     private static List<String> imports(NatsAccount account, ServerConfig config) {
@@ -218,7 +222,11 @@ final class ConfigText {
         Stream<String> services = config.links().stream()
                 .filter(link -> link.from().equals(account.name()))
                 .map(link -> source("service", link.relay(config.links()), link.subject()));
-        return Stream.concat(streams, services).toList();
+        Stream<String> forwarded = config.forwards().stream()
+                .filter(forward -> forward.from().equals(account.name()))
+                .map(forward -> source("service", forward.to(), forward.targetSubject()) + ", to: "
+                        + ConfigQuoting.quoted(forward.subject()));
+        return Stream.concat(streams, Stream.concat(services, forwarded)).toList();
     }
 
     /**

@@ -24,6 +24,7 @@ public final class ServerConfig {
     private final List<NatsAccount> accounts;
     private final List<OneWayLink> links;
     private final List<RenamedImport> renamedImports;
+    private final List<RenamedImport> forwards;
     private final Map<String, Integer> accountPayloads;
     private final Optional<String> systemAccount;
     private final Optional<String> noAuthUser;
@@ -42,6 +43,7 @@ public final class ServerConfig {
         accounts = List.copyOf(builder.accounts);
         links = List.copyOf(builder.links);
         renamedImports = List.copyOf(builder.renamedImports);
+        forwards = List.copyOf(builder.forwards);
         accountPayloads = Map.copyOf(builder.accountPayloads);
         systemAccount = builder.systemAccount;
         noAuthUser = builder.noAuthUser;
@@ -99,6 +101,10 @@ public final class ServerConfig {
         return renamedImports;
     }
 
+    List<RenamedImport> forwards() {
+        return forwards;
+    }
+
     Optional<Integer> maxPayloadOf(String account) {
         return Optional.ofNullable(accountPayloads.get(account));
     }
@@ -137,6 +143,7 @@ public final class ServerConfig {
         private final List<NatsAccount> accounts = new ArrayList<>();
         private final List<OneWayLink> links = new ArrayList<>();
         private final List<RenamedImport> renamedImports = new ArrayList<>();
+        private final List<RenamedImport> forwards = new ArrayList<>();
         private final Map<String, Integer> accountPayloads = new HashMap<>();
         private Optional<String> systemAccount = Optional.empty();
         private Optional<String> noAuthUser = Optional.empty();
@@ -235,6 +242,19 @@ public final class ServerConfig {
             return this;
         }
 
+        /**
+         * Publishes each message on a subject of the account {@code from} in the account {@code to} as well, under a subject with
+         * the same wildcards. The publisher's server does that for the whole cluster, and adds the header {@code
+         * Nats-Request-Info}. Answers reach the publisher.
+         *
+         * <p>Prefer this to an import if the server is reloaded: nats-server 2.15 crashes when a subscription to an imported
+         * subject meets a reload. Forwarding instead drops the messages of that moment.
+         */
+        public Builder forward(String from, String subject, String to, String targetSubject) {
+            forwards.add(new RenamedImport(from, subject, to, targetSubject));
+            return this;
+        }
+
         /** Limits the messages of one account's clients to fewer bytes than the server takes. */
         public Builder maxPayloadOf(String account, int bytes) {
             require(bytes > 0, "the limit of a payload is positive");
@@ -296,7 +316,8 @@ public final class ServerConfig {
             }
             Stream.concat(
                             accountPayloads.keySet().stream(),
-                            renamedImports.stream().flatMap(renamed -> Stream.of(renamed.from(), renamed.to())))
+                            Stream.concat(renamedImports.stream(), forwards.stream())
+                                    .flatMap(renamed -> Stream.of(renamed.from(), renamed.to())))
                     .forEach(name -> require(names.contains(name), "there is no account " + name));
             systemAccount.ifPresent(name -> require(names.contains(name), "there is no system account " + name));
             noAuthUser.ifPresent(name -> require(users.contains(name), "there is no user " + name));

@@ -61,7 +61,12 @@ final class StoreModule {
             LongSupplier nanoTime,
             InstantSource clock) {
         return RoomHistories.over(
-                new SharedBus(account, bus.child()::logInToHistories, SharedSubjects.ofNode(config.name())),
+                new SharedBus(
+                        account,
+                        bus.child()::logInToHistories,
+                        SharedSubjects.ofNode(config.name()),
+                        () -> cluster.filter(ClusterKeeper::hasNodeWithoutForwarding)
+                                .isPresent()),
                 store,
                 new HistorySettings(
                         config.historyLimits(),

@@ -86,6 +86,11 @@ public final class HeartbeatExchange implements AutoCloseable {
         return RecordGate.inCluster(self().name(), kinds, state, table.alive(), table.lastRecordLevels());
     }
 
+    /** Returns the versions of the other nodes that were heard in the last minute. */
+    public List<String> versions() {
+        return table.versions();
+    }
+
     /** Returns the current heartbeat of this node. */
     public Heartbeat self() {
         return own.get();

@@ -110,6 +110,11 @@ final class HeartbeatTable {
         return offsets;
     }
 
+    /** Returns the versions of the other nodes that were heard in the last minute. */
+    synchronized List<String> versions() {
+        return latest().stream().map(heard -> heard.heartbeat.version()).toList();
+    }
+
     /** Returns the last process of each name. */
     private Collection<Heard> latest() {
         long now = nanoTime.getAsLong();

@@ -20,9 +20,12 @@ import java.util.OptionalInt;
  * CONTROL} and {@code HISTORY}.
  *
  * <p>{@code BUS} has no JetStream: there, a client that may read a stream could make the server publish messages on any
- * subject. Messages that peers publish on {@code _W.>} reach {@code HISTORY} in {@link HistorySubjects two ways}. Peers
- * import the stored messages on {@code _L.>} from there, and the hints of nodes on {@code _N.>} from {@code CONTROL},
- * which gets their requests on {@code _G.*}.
+ * subject. Messages that peers publish on {@code _W.>} reach {@code HISTORY} in {@link HistorySubjects two ways}, and
+ * the stored messages are forwarded from there on {@code _L.>}. Each node has a connection to {@code BUS}, on which it sends
+ * hints and receives requests for rooms.
+ *
+ * <p>{@code BUS} must import no stream: a subscription to one that meets a reload crashes nats-server 2.15 ({@code
+ * configureAccounts} in its source). {@link ReceiptWatch} makes up for what forwarding drops instead.
  */
 final class BusAccounts {
     static final String SYS = "SYS";
@@ -54,25 +57,21 @@ final class BusAccounts {
                 new NatsAccount(PEERS, false, List.of(NatsUser.password(AuthRequest.PEER, Secret.of(NO_PASSWORD)))));
     }
 
-    /** Returns the accounts of a node. All but {@code BUS} have one user, who logs in with the given key. */
-    static List<NatsAccount> of(BusKeys sys, BusKeys control, BusKeys history) {
+    /** Returns the accounts of a node, which logs in to each with the given key. */
+    static List<NatsAccount> of(BusKeys sys, BusKeys control, BusKeys history, BusKeys peers) {
         return List.of(
                 new NatsAccount(SYS, false, List.of(NatsUser.nkey(sys.publicKey()))),
-                new NatsAccount(CONTROL, true, List.of(NatsUser.nkey(control.publicKey())))
-                        .exporting(BusSubjects.ALL_HINTS, PEERS)
-                        .importing(BusSubjects.ALL_GRANT_REQUESTS, PEERS),
+                new NatsAccount(CONTROL, true, List.of(NatsUser.nkey(control.publicKey()))),
                 new NatsAccount(HISTORY, true, List.of(NatsUser.nkey(history.publicKey())))
-                        .exporting(BusSubjects.ALL_LOGGED, PEERS)
                         .importing(BusSubjects.ALL_WRITTEN, PEERS),
                 new NatsAccount(
                                 PEERS,
                                 false,
-                                List.of(NatsUser.password(AuthRequest.PEER, Secret.of(NO_PASSWORD))),
+                                List.of(
+                                        NatsUser.password(AuthRequest.PEER, Secret.of(NO_PASSWORD)),
+                                        NatsUser.nkey(peers.publicKey())),
                                 OptionalInt.of(MOST_PEERS))
-                        .exporting(BusSubjects.ALL_WRITTEN, HISTORY)
-                        .importing(BusSubjects.ALL_LOGGED, HISTORY)
-                        .exporting(BusSubjects.ALL_GRANT_REQUESTS, CONTROL)
-                        .importing(BusSubjects.ALL_HINTS, CONTROL));
+                        .exporting(BusSubjects.ALL_WRITTEN, HISTORY));
     }
 
     /** Adds the ways between peers and histories: to the rooms' own streams, and to and from the node for shared ones. */
@@ -81,7 +80,8 @@ final class BusAccounts {
         return server.link(new OneWayLink(
                         PEERS, BusSubjects.ALL_WRITTEN, HISTORY, HistorySubjects.ONE_WAY.of(BusSubjects.ALL_WRITTEN)))
                 .link(new OneWayLink(PEERS, BusSubjects.ALL_WRITTEN, HISTORY, node.written() + ">"))
-                .importAs(HISTORY, node.receipts() + ">", PEERS, BusSubjects.ALL_LOGGED)
+                .forward(HISTORY, BusSubjects.ALL_LOGGED, PEERS, BusSubjects.ALL_LOGGED)
+                .forward(HISTORY, node.receipts() + ">", PEERS, BusSubjects.ALL_LOGGED)
                 .maxPayload(SharedSubjects.NODE_PAYLOAD)
                 .maxPayloadOf(PEERS, SharedSubjects.PEER_PAYLOAD);
     }

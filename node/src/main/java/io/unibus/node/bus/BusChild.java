@@ -18,6 +18,7 @@ import io.unibus.node.bus.access.EnforcedAccess;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.ClusterKey;
 import io.unibus.node.bus.system.AccountTraffic;
+import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.bus.system.ControlConnection;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.bus.system.ServerStatistics;
@@ -25,6 +26,7 @@ import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.config.TlsMode;
+import io.unibus.node.history.shared.SharedSubjects;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.errors.StoreUnavailableException;
 import java.io.IOException;
@@ -63,6 +65,7 @@ public final class BusChild {
     private final SecureRandom random;
     private final StateListener listener;
     private final ServerRequests servers;
+    private final ReceiptWatch receipts;
     private final ChildConfig childConfig;
     private final ClusterTroubles troubles;
     /** Present for a single node. */
@@ -78,7 +81,11 @@ public final class BusChild {
 
     BusChild(NodeConfig config, NodeTls tls, SecureRandom random, LongSupplier nanoTime, StateListener listener) {
         this.servers = new ServerRequests(
-                () -> Optional.ofNullable(running).flatMap(now -> now.system().connection()));
+                () -> Optional.ofNullable(running).flatMap(now -> now.system().connection()), this::isOwnConnection);
+        this.receipts = new ReceiptWatch(
+                this::historyConnection,
+                this::peersConnection,
+                SharedSubjects.ofNode(config.name()).receipts());
         this.troubles = new ClusterTroubles(nanoTime);
         this.fullStore = config.store() == StoreKind.KV
                 ? Optional.empty()
@@ -96,7 +103,7 @@ public final class BusChild {
             ControlConnection control,
             ControlConnection history,
             ControlConnection system,
-            ControlConnection grantRequests,
+            ControlConnection peers,
             Function<Consumer<Connection>, ControlConnection> historyLogins) {}
 
     /**
@@ -133,10 +140,12 @@ public final class BusChild {
         BusKeys sys = BusKeys.user(key, BusAccounts.SYS);
         BusKeys control = BusKeys.user(key, BusAccounts.CONTROL);
         BusKeys history = BusKeys.user(key, BusAccounts.HISTORY);
+        BusKeys peers = BusKeys.user(key, BusAccounts.PEERS);
         BusKeys issuer = BusKeys.admissionIssuer(key);
         tls.open(hosts -> childConfig.issue(key, hosts));
         try {
-            NatsServer.Builder builder = builder(childConfig.forService(key, sys, control, history, issuer), control);
+            NatsServer.Builder builder =
+                    builder(childConfig.forService(key, sys, control, history, peers, issuer), control);
             tls.ownTrust().ifPresent(builder::probeTls);
             NatsServer server = builder.listener(this::childChanged)
                     .logListener(this::childSaid)
@@ -151,7 +160,7 @@ public final class BusChild {
                     new ControlConnection(url, tls.ownTrust(), control, own -> serve.accept(own, issuer), () -> {}),
                     new ControlConnection(url, tls.ownTrust(), history, own -> {}, () -> {}),
                     new ControlConnection(url, tls.ownTrust(), sys, followLogins, catchUp),
-                    new ControlConnection(url, tls.ownTrust(), control, followRequests, () -> {}),
+                    new ControlConnection(url, tls.ownTrust(), peers, followRequests, () -> {}),
                     onLogin -> new ControlConnection(url, tls.ownTrust(), history, onLogin, () -> {}));
             register(() -> running = begun);
             server.start(START_LIMIT);
@@ -160,9 +169,7 @@ public final class BusChild {
             if (usesSystemAccount()) {
                 begun.system().open(OWN_LOGIN_LIMIT);
             }
-            if (enforced.isPresent()) {
-                begun.grantRequests().open(OWN_LOGIN_LIMIT);
-            }
+            begun.peers().open(OWN_LOGIN_LIMIT);
         } catch (NatsServerException | IOException | InterruptedException e) {
             throw StartFailures.of(e);
         }
@@ -198,7 +205,7 @@ public final class BusChild {
             now.control().ensureLogin();
             now.history().ensureLogin();
             now.system().ensureLogin();
-            now.grantRequests().ensureLogin();
+            now.peers().ensureLogin();
             furtherLogins.forEach(ControlConnection::ensureLogin);
         }
         listener.changed(state, reason);
@@ -277,6 +284,19 @@ public final class BusChild {
         return connection(started().system());
     }
 
+    /** Returns the connection to the account of the peers. */
+    Connection peersConnection() {
+        return connection(started().peers());
+    }
+
+    private boolean isOwnConnection(ConnectionId id) {
+        return Optional.ofNullable(running)
+                .flatMap(now -> now.peers().connection())
+                .map(Connection::getServerInfo)
+                .filter(info -> id.equals(new ConnectionId(info.getServerId(), info.getClientId())))
+                .isPresent();
+    }
+
     private static Connection connection(ControlConnection login) {
         return login.connection()
                 .orElseThrow(
@@ -342,7 +362,7 @@ public final class BusChild {
                 .filter(id -> answersLogins())
                 .orElseThrow(() -> new IllegalStateException("nats-server is being started"));
         try {
-            servers.reload(server).get();
+            reload(server).get();
             log.info("the bus uses the new certificate");
         } catch (ExecutionException e) {
             throw new IllegalStateException("nats-server did not accept the new certificate: " + e.getCause(), e);
@@ -350,6 +370,15 @@ public final class BusChild {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
         }
+    }
+
+    /** Reloads the child without the loss of a receipt. */
+    CompletableFuture<Void> reload(String serverId) {
+        return receipts.during(() -> servers.reload(serverId));
+    }
+
+    ReceiptWatch receipts() {
+        return receipts;
     }
 
     /**
@@ -407,7 +436,8 @@ public final class BusChild {
 
     /** Returns the traffic of the peers that use this node; empty when the child does not answer within 2 s. */
     public Optional<AccountTraffic> peerTraffic() {
-        return askChild(id -> servers.traffic(config.name(), BusAccounts.PEERS));
+        return askChild(id -> servers.traffic(config.name(), BusAccounts.PEERS))
+                .map(AccountTraffic::withoutOwnConnection);
     }
 
     private <T> Optional<T> askChild(Function<String, CompletableFuture<T>> request) {
@@ -454,7 +484,7 @@ public final class BusChild {
 
     private static void close(Running running) {
         try {
-            running.grantRequests().close();
+            running.peers().close();
             running.system().close();
             running.history().close();
             running.control().close();
@@ -474,6 +504,7 @@ public final class BusChild {
         }
         Optional.ofNullable(meeting).ifPresent(RouteMeeting::close);
         fullStore.ifPresent(FullStoreRecovery::close);
+        receipts.close();
         furtherLogins.forEach(ControlConnection::close);
         Optional.ofNullable(running).ifPresent(BusChild::close);
     }

@@ -57,13 +57,14 @@ final class ChildConfig {
     }
 
     /** Returns the configuration of the server that serves peers. */
-    ServerConfig forService(ClusterKey key, BusKeys sys, BusKeys control, BusKeys history, BusKeys issuer) {
+    ServerConfig forService(
+            ClusterKey key, BusKeys sys, BusKeys control, BusKeys history, BusKeys peers, BusKeys issuer) {
         ServerConfig.Builder builder = ServerConfig.builder(config.name());
         config.cluster()
                 .ifPresent(cluster -> builder.cluster(
                         clusterOf(key, cluster, routeCertificate(key).orElseThrow())));
         clientTls().ifPresent(builder::clientTls);
-        BusAccounts.of(sys, control, history).forEach(builder::account);
+        BusAccounts.of(sys, control, history, peers).forEach(builder::account);
         return BusAccounts.linkHistories(builder, config.name())
                 .clients(config.nats())
                 .loopbackWebSocket()
@@ -73,7 +74,7 @@ final class ChildConfig {
                 .authCallout(new AuthCallout(
                         issuer.publicKey(),
                         BusAccounts.CONTROL,
-                        List.of(sys.publicKey(), control.publicKey(), history.publicKey()),
+                        List.of(sys.publicKey(), control.publicKey(), history.publicKey(), peers.publicKey()),
                         AllowlistLoginPolicy.HOLD_LIMIT))
                 .debugMode(config.natsDebug())
                 .build();

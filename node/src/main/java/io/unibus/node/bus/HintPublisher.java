@@ -1,6 +1,7 @@
 package io.unibus.node.bus;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.nats.client.Connection;
 import io.nats.client.impl.Headers;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.BusSubjects;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,15 +31,21 @@ final class HintPublisher implements AutoCloseable {
 
     private static final byte[] NOTHING = new byte[0];
 
-    private final ConnectionSource control;
+    private final ConnectionSource peers;
     private final DaemonWorker worker = new DaemonWorker("bus-hints");
     /** The changed rooms of each endpoint whose hint is not sent yet. */
     @GuardedBy("this")
     private Map<Endpoint, Set<RoomId>> pending = new HashMap<>();
 
-    /** @param control leads to the account that exports the hints */
-    HintPublisher(ConnectionSource control) {
-        this.control = control;
+    /** @param peers leads to the account of the peers */
+    HintPublisher(ConnectionSource peers) {
+        this.peers = peers;
+    }
+
+    /** Passes on the hints of nodes before 0.4, which publish them in the account {@code CONTROL}. */
+    void relayFrom(Connection control) {
+        control.createDispatcher(hint -> send(hint.getSubject(), hint.getHeaders()))
+                .subscribe(BusSubjects.ALL_HINTS);
     }
 
     /** Sends each endpoint a hint that names a room, in the background. */
@@ -73,10 +81,14 @@ final class HintPublisher implements AutoCloseable {
     private void send(Endpoint endpoint, Set<RoomId> rooms) {
         Headers headers = new Headers();
         RoomHint.header(rooms).ifPresent(value -> headers.put(RoomHint.HEADER, value));
+        send(BusSubjects.hints(endpoint), headers);
+    }
+
+    private void send(String subject, @Nullable Headers headers) {
         try {
-            control.connection().publish(BusSubjects.hints(endpoint), headers, NOTHING);
+            peers.connection().publish(subject, headers, NOTHING);
         } catch (RuntimeException e) { // not connected, or reconnecting
-            log.debug("no hint of a change was sent to {}: {}", endpoint, e.getMessage());
+            log.debug("no hint of a change was sent to {}: {}", subject, e.getMessage());
         }
     }
 

@@ -30,6 +30,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import javax.inject.Inject;
@@ -80,7 +81,7 @@ public final class NodeBus implements AutoCloseable {
             StateListener listener,
             DenialCounter denials) {
         this.child = new BusChild(config, tls, random, nanoTime, listener);
-        this.hints = new HintPublisher(child::controlConnection);
+        this.hints = new HintPublisher(child::peersConnection);
         this.revocations = new RevocationHints(hints::publish);
         ServerRequests servers = child.servers();
         this.loginObserver = config.busAuth() == BusAuth.SOFT
@@ -91,6 +92,7 @@ public final class NodeBus implements AutoCloseable {
         this.enforced = config.busAuth() == BusAuth.ENFORCE
                 ? Optional.of(new EnforcedAccess(
                         servers,
+                        child::reload,
                         child::serverId,
                         child::answersLogins,
                         hints::publishNow,
@@ -129,6 +131,7 @@ public final class NodeBus implements AutoCloseable {
                         issuer, clock, BusAccounts.PEERS, AuthRequest.PEER, gate, relayed, roster.local()::admitted)
                 .serve(control);
         roster.serve(control);
+        hints.relayFrom(control);
         fence.ifPresent(migration -> migration.serve(control));
     }
 
@@ -149,6 +152,11 @@ public final class NodeBus implements AutoCloseable {
         loginObserver.ifPresent(observer -> observer.open(control));
         enforced.ifPresent(access -> access.start(control, store, isEnforced));
         revocations.follow(store);
+    }
+
+    /** Begins to pass on the receipts of servers that do not forward them, whenever the cluster has such a server. */
+    public void relayReceiptsWhile(BooleanSupplier hasOlderNode) {
+        child.receipts().watchWhile(hasOlderNode);
     }
 
     /** Notifies peers of a change of a room, best effort. Never blocks. */

@@ -354,6 +354,11 @@ public final class ClusterKeeper implements AutoCloseable {
                 : RecordGate.standalone(RecordKind.KNOWN);
     }
 
+    /** Returns whether another node is older than 0.4, so that its server does not forward receipts to the peers of this one. */
+    public boolean hasNodeWithoutForwarding() {
+        return heartbeats.versions().stream().anyMatch(version -> version.matches("0\\.[1-3]\\..*"));
+    }
+
     /** Returns the number of replicas of each bucket; before the first check, the configured number. */
     public int replicas() {
         int replicas = state().replicas();

@@ -27,7 +27,8 @@ public final class TestHistories {
                             throw new UnsupportedOperationException("shared histories are tested with a server");
                         },
                         onLogin -> {},
-                        SharedSubjects.ofNode("test")),
+                        SharedSubjects.ofNode("test"),
+                        () -> false),
                 new HistorySettings(
                         new HistoryLimits(1L << 40, Long.MAX_VALUE, 1L << 40),
                         OptionalLong.empty(),

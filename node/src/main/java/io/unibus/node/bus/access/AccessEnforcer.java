@@ -174,7 +174,7 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
             } else if (connection.isLocal() && effect == PeerConnection.Effect.GAIN) {
                 reloader.request(connection, held);
             } else if (connection.isLocal() && effect == PeerConnection.Effect.OBSOLETE) {
-                reloader.requestLater();
+                reloader.requestLater(() -> registry.find(connection.id()).isPresent());
             } else if (effect == PeerConnection.Effect.LOSS) {
                 kicks.after(REMOTE_GRACE.toMillis(), () -> kickRemote(connection));
             }

@@ -10,8 +10,10 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.store.Store;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,6 +32,7 @@ public final class EnforcedAccess implements AutoCloseable {
     private final AllowlistLoginPolicy policy;
 
     /**
+     * @param reloadServer reloads the server of an id
      * @param ownServer the id of this node's server; empty while it is not running
      * @param answersLogins returns whether this node can answer the authorization callout
      * @param onGranted receives the endpoints whose connections have got rooms that they named
@@ -37,6 +40,7 @@ public final class EnforcedAccess implements AutoCloseable {
      */
     public EnforcedAccess(
             ServerRequests servers,
+            Function<String, Future<?>> reloadServer,
             Supplier<Optional<String>> ownServer,
             BooleanSupplier answersLogins,
             Consumer<Collection<Endpoint>> onGranted,
@@ -44,7 +48,7 @@ public final class EnforcedAccess implements AutoCloseable {
             DenialCounter denials,
             LongSupplier nanoTime) {
         this.ownServer = ownServer;
-        this.reloader = new GrantReloader(servers, ownServer, answersLogins, onGranted, nanoTime);
+        this.reloader = new GrantReloader(reloadServer, ownServer, answersLogins, onGranted, nanoTime);
         this.enforcer = new AccessEnforcer(registry, servers, reloader, nanoTime);
         this.requests = new GrantRequestReceiver(registry, enforcer, nanoTime);
         this.tracker =
@@ -61,9 +65,9 @@ public final class EnforcedAccess implements AutoCloseable {
         tracker.follow(system);
     }
 
-    /** Subscribes to the requests of peers for further rooms, on a new login that serves nothing else. */
-    public void followRequests(Connection control) {
-        requests.follow(control);
+    /** Subscribes to the requests of peers for further rooms, on a new login to their account. */
+    public void followRequests(Connection peers) {
+        requests.follow(peers);
     }
 
     /** Lists the connections of all servers at once, since events may have been lost while there was no login. */

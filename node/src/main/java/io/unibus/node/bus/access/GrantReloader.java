@@ -1,7 +1,6 @@
 package io.unibus.node.bus.access;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.control.GrantedRoom;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.Endpoint;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -36,7 +36,7 @@ final class GrantReloader implements AutoCloseable {
     /** The delay of a reload that only {@link RepeatedGrants} want. Any earlier reload serves them too. */
     private static final Duration PUT_OFF = Duration.ofSeconds(3);
 
-    private final ServerRequests servers;
+    private final Function<String, Future<?>> reloadServer;
     private final Supplier<Optional<String>> ownServer;
     private final BooleanSupplier answersLogins;
     private final Consumer<Collection<Endpoint>> onGranted;
@@ -46,28 +46,34 @@ final class GrantReloader implements AutoCloseable {
     private final ReloadPacer pacer = new ReloadPacer(); // used by the worker only
 
     /** The endpoints to tell after the next reload. */
+    @GuardedBy("this")
     private final Set<Endpoint> waiting = new HashSet<>();
 
     @GuardedBy("this")
     private long begunReloads;
 
+    @GuardedBy("this")
     private boolean isDue;
+
+    @GuardedBy("this")
     private boolean isPutOff;
+
     private boolean isFailing; // used by the worker only
 
     /**
+     * @param reloadServer reloads the server of an id
      * @param ownServer the id of this node's server; empty while it is not running
      * @param answersLogins returns whether this node can answer the authorization callout; without that, a reload would
      *     close connections
      * @param onGranted receives the endpoints whose connections have got rooms that they named
      */
     GrantReloader(
-            ServerRequests servers,
+            Function<String, Future<?>> reloadServer,
             Supplier<Optional<String>> ownServer,
             BooleanSupplier answersLogins,
             Consumer<Collection<Endpoint>> onGranted,
             LongSupplier nanoTime) {
-        this.servers = servers;
+        this.reloadServer = reloadServer;
         this.ownServer = ownServer;
         this.answersLogins = answersLogins;
         this.onGranted = onGranted;
@@ -91,10 +97,14 @@ final class GrantReloader implements AutoCloseable {
         makeDue();
     }
 
-    /** Requests a reload for obsolete permissions, unless another one begins within some seconds. Never blocks. */
-    synchronized void requestLater() {
+    /** Requests a reload for obsolete permissions, unless another one begins or their connection ends within some seconds. Never blocks. */
+    synchronized void requestLater(BooleanSupplier isConnected) {
         long before = begunReloads;
-        worker.after(PUT_OFF.toMillis(), () -> makeDueUnlessBegun(before));
+        worker.after(PUT_OFF.toMillis(), () -> {
+            if (isConnected.getAsBoolean()) {
+                makeDueUnlessBegun(before);
+            }
+        });
     }
 
     private synchronized void makeDueUnlessBegun(long before) {
@@ -170,7 +180,7 @@ final class GrantReloader implements AutoCloseable {
 
     /** Reloads a server. Returns false as soon as that has ended, long before the request would time out. */
     private boolean awaitReload(String server) throws InterruptedException, ExecutionException {
-        Future<?> reload = servers.reload(server);
+        Future<?> reload = reloadServer.apply(server);
         while (true) {
             try {
                 reload.get(RETRY.toMillis(), TimeUnit.MILLISECONDS);

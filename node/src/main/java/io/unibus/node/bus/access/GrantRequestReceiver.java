@@ -44,7 +44,7 @@ final class GrantRequestReceiver {
         this.nanoTime = nanoTime;
     }
 
-    /** Subscribes to the requests, on a connection that serves nothing else: peers decide how much arrives on it. */
+    /** Subscribes to the requests, on a connection that serves neither logins nor the store: peers decide how much arrives on it. */
     void follow(Connection connection) {
         Dispatcher requests = connection.createDispatcher(
                 message -> receive(message.getSubject(), Objects.requireNonNullElse(message.getData(), new byte[0])));

@@ -33,6 +33,11 @@ public record AccountTraffic(long connections, long messagesIn, long messagesOut
                 - JsonValueUtils.readLong(JsonValueUtils.readObject(all, "routes"), unit, 0);
     }
 
+    /** Returns this with one connection less, which is the node's. */
+    public AccountTraffic withoutOwnConnection() {
+        return new AccountTraffic(Math.max(0, connections - 1), messagesIn, messagesOut, bytesIn, bytesOut);
+    }
+
     /** Returns the traffic since an earlier reading; all of it if the server has restarted meanwhile. */
     public AccountTraffic since(AccountTraffic earlier) {
         AccountTraffic grown = new AccountTraffic(

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +38,15 @@ public final class ServerRequests {
     private static final int MOST_BYTES = 4 << 20;
 
     private final Supplier<Optional<Connection>> system;
+    private final Predicate<ConnectionId> isOwn;
 
-    /** @param system returns the present connection to the system account */
-    public ServerRequests(Supplier<Optional<Connection>> system) {
+    /**
+     * @param system returns the present connection to the system account
+     * @param isOwn tells the node's own connection among those of peers, which lists leave out
+     */
+    public ServerRequests(Supplier<Optional<Connection>> system, Predicate<ConnectionId> isOwn) {
         this.system = system;
+        this.isOwn = isOwn;
     }
 
     /** Closes a connection. Completes with whether it existed; fails when the server does not answer. */
@@ -116,7 +122,9 @@ public final class ServerRequests {
             JsonValue answer = request(serverId, "CONNZ", payload, LIMIT).get();
             requireNoError(answer);
             JsonValue data = JsonValueUtils.readObject(answer, "data");
-            JsonValueUtils.readArray(data, "connections").forEach(action);
+            JsonValueUtils.readArray(data, "connections").stream()
+                    .filter(entry -> !isOwn.test(new ConnectionId(serverId, JsonValueUtils.readLong(entry, "cid", 0))))
+                    .forEach(action);
             total = JsonValueUtils.readLong(data, "total", 0);
             offset += PAGE;
         } while (offset < total);

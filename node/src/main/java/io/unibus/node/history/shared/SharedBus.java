@@ -2,6 +2,7 @@ package io.unibus.node.history.shared;
 
 import io.nats.client.Connection;
 import io.unibus.store.kv.ConnectionSource;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -10,5 +11,10 @@ import java.util.function.Consumer;
  * @param account leads to the account {@code HISTORY}
  * @param logins opens a further connection to it, which the bus restores and closes; its argument subscribes after each login. It
  *     throws {@link io.unibus.store.errors.StoreUnavailableException} when the server does not answer
+ * @param hasOlderNode returns whether a node before 0.4 runs, whose receipts reach only its own peers
  */
-public record SharedBus(ConnectionSource account, Consumer<Consumer<Connection>> logins, SharedSubjects subjects) {}
+public record SharedBus(
+        ConnectionSource account,
+        Consumer<Consumer<Connection>> logins,
+        SharedSubjects subjects,
+        BooleanSupplier hasOlderNode) {}

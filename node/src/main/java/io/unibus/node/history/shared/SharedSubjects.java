@@ -17,6 +17,9 @@ public record SharedSubjects(String written, String receipts) {
     /** Begins the subjects on which a node asks for its turn in a room with one byte, and ends it with none. */
     static final String TURN = "_TURN.";
 
+    /** Begins the subjects on which a node names, in eight bytes, the last record of a room whose receipt it has published. */
+    static final String PUBLISHED = "_PUBLISHED.";
+
     public static SharedSubjects ofNode(String name) {
         String token = HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8));
         return new SharedSubjects("_IN." + token + ".", "_OUT." + token + ".");

@@ -10,7 +10,10 @@ import io.nats.client.impl.Headers;
 import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RoomId;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,15 +34,24 @@ final class SharedTraffic implements AutoCloseable {
     /** Only a trace report of the server can be larger. */
     private static final long LARGEST = (SharedSubjects.PEER_PAYLOAD + SharedSubjects.NODE_PAYLOAD) / 2;
 
+    /** More than the records that all windows of the sequencer hold. */
+    private static final int MAX_OWN_KEYS = 10_000;
+
     private final SharedBus bus;
     private final SharedIndex index;
     private final ShardWatch watch;
     private final SharedHeads heads;
     private final HistorySequencer sequencer;
+    private final ReceiptOrder receipts;
     private final LongSupplier nanoTime;
     private final String inbox = "_INBOX." + NUID.nextGlobal() + ".";
     private final DaemonWorker timer = new DaemonWorker("shared-sequencer");
 
+    /** The keys of the last records that this node has sent to the shards, and has not seen stored. */
+    @GuardedBy("ownKeys")
+    private final Set<String> ownKeys = new LinkedHashSet<>();
+
+    private volatile boolean hasOlderNode;
     private volatile @Nullable Connection writing;
 
     @GuardedBy("this")
@@ -57,8 +69,9 @@ final class SharedTraffic implements AutoCloseable {
         this.watch = watch;
         this.heads = heads;
         this.nanoTime = nanoTime;
+        this.receipts = new ReceiptOrder(this::publishReceipt, nanoTime);
         this.sequencer = new HistorySequencer(
-                index, space::refusesWrites, heads::load, this::publish, inbox, nanoTime, watch::millis);
+                index, space::refusesWrites, heads::load, this::write, inbox, nanoTime, watch::millis);
     }
 
     /** Begins to take messages. It is called again after it has thrown. */
@@ -69,6 +82,7 @@ final class SharedTraffic implements AutoCloseable {
                 dispatcher(connection, this::fromShard)
                         .subscribe(SharedSubjects.STORED + "*.*")
                         .subscribe(inbox + "*")
+                        .subscribe(SharedSubjects.PUBLISHED + "*")
                         .subscribe(SharedSubjects.TURN + "*", this::fromNode);
             });
             isWriting = true;
@@ -89,6 +103,8 @@ final class SharedTraffic implements AutoCloseable {
     private void tick() {
         timer.after(HistorySequencer.TICK_MILLIS, this::tick);
         sequencer.tick();
+        receipts.tick();
+        hasOlderNode = bus.hasOlderNode().getAsBoolean();
     }
 
     private void fromPeer(Message message) {
@@ -116,18 +132,51 @@ final class SharedTraffic implements AutoCloseable {
             sequencer.answered(message.getSubject(), ShardWrite.Answer.of(message));
             return;
         }
+        if (message.getSubject().startsWith(SharedSubjects.PUBLISHED)) {
+            receipts.published(
+                    new RoomId(message.getSubject().substring(SharedSubjects.PUBLISHED.length())),
+                    ByteBuffer.wrap(message.getData()).getLong());
+            return;
+        }
         SharedRoom room = SharedRoom.ofSubject(message.getSubject());
         ShardRecord record = ShardRecord.parse(message);
         index.stored(room, record.mark());
         watch.stored(room.shard(), record.mark());
         if (record.hasReceipt()) {
-            publish(
-                    bus.subjects().receipts() + room.id(),
-                    null,
-                    record.receiptHeaders(room.id()),
-                    record.message().data());
+            receipts.stored(room.id(), record, takeOwnKey(message) || hasOlderNode);
         }
         sequencer.stored(room.id());
+    }
+
+    private void write(String subject, @Nullable String replyTo, Headers headers, byte[] body) {
+        @Nullable String key = headers.getFirst(PeerMessage.ID);
+        synchronized (ownKeys) {
+            if (key != null && ownKeys.add(key) && ownKeys.size() > MAX_OWN_KEYS) {
+                ownKeys.remove(ownKeys.iterator().next());
+            }
+        }
+        publish(subject, replyTo, headers, body);
+    }
+
+    private boolean takeOwnKey(Message stored) {
+        synchronized (ownKeys) {
+            return ownKeys.remove(Objects.requireNonNull(stored.getHeaders()).getFirst(PeerMessage.ID));
+        }
+    }
+
+    private void publishReceipt(RoomId room, ShardRecord record) {
+        publish(
+                bus.subjects().receipts() + room,
+                null,
+                record.receiptHeaders(room),
+                record.message().data());
+        publish(
+                SharedSubjects.PUBLISHED + room,
+                null,
+                new Headers(),
+                ByteBuffer.allocate(Long.BYTES)
+                        .putLong(record.mark().sequence())
+                        .array());
     }
 
     private void publish(String subject, @Nullable String replyTo, Headers headers, byte[] body) {

@@ -1,0 +1,80 @@
+package io.unibus.node.bus;
+
+import io.nats.client.Connection;
+import io.nats.client.Dispatcher;
+import io.nats.client.MessageHandler;
+import io.nats.client.NUID;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Passes the messages on some subjects to a handler, and can wait until that has had them all. Thread-safe; closed by its creator. */
+final class SubjectTap implements AutoCloseable {
+    /** Limits what waits for the handler. jnats drops the rest. */
+    static final int MAX_PENDING_MESSAGES = 10_000;
+
+    private static final long MAX_PENDING_BYTES = 16L << 20;
+    private static final long TIMEOUT_SECONDS = 5;
+
+    private final Connection connection;
+    private final MessageHandler handler;
+    private final String markerPrefix = "_INBOX." + NUID.nextGlobal() + ".";
+    private final Map<String, CountDownLatch> markers = new ConcurrentHashMap<>();
+
+    private volatile Optional<Dispatcher> dispatcher = Optional.empty();
+
+    SubjectTap(Connection connection, MessageHandler handler) {
+        this.connection = connection;
+        this.handler = handler;
+    }
+
+    /**
+     * Subscribes, and returns when the server has the subscriptions.
+     *
+     * @throws IllegalStateException when it does not answer
+     */
+    void open(String... subjects) {
+        Dispatcher created = connection.createDispatcher(handler);
+        dispatcher = Optional.of(created);
+        created.setPendingLimits(MAX_PENDING_MESSAGES, MAX_PENDING_BYTES);
+        created.subscribe(
+                markerPrefix + "*",
+                marker -> Optional.ofNullable(markers.get(marker.getSubject())).ifPresent(CountDownLatch::countDown));
+        List.of(subjects).forEach(created::subscribe);
+        catchUp();
+    }
+
+    boolean isActive() {
+        return dispatcher.filter(Dispatcher::isActive).isPresent();
+    }
+
+    /**
+     * Waits until the handler has had what the server has sent so far. Unlike a flush, a marker queues behind those messages.
+     *
+     * @throws IllegalStateException when the server does not answer
+     */
+    void catchUp() {
+        String subject = markerPrefix + NUID.nextGlobal();
+        CountDownLatch arrived = new CountDownLatch(1);
+        markers.put(subject, arrived);
+        try {
+            connection.publish(subject, new byte[0]);
+            if (!arrived.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new IllegalStateException("nats-server did not answer within " + TIMEOUT_SECONDS + " s");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        } finally {
+            markers.remove(subject);
+        }
+    }
+
+    @Override
+    public void close() {
+        dispatcher.filter(Dispatcher::isActive).ifPresent(connection::closeDispatcher);
+    }
+}
