@@ -24,8 +24,7 @@
  * <em>Wildcard permissions</em>: only encryption would separate rooms.
  *
  * <p>The server's log shows {@code peer} for everybody. During a reload, the server accepts no new connection.
- * nats-server 2.15.1 can crash if a subscription to an imported subject arrives in the moment in which a reload replaces the
- * imports ({@code configureAccounts}). It is then started again.
+ * It also drops the messages of a moment between accounts, so every reload goes through {@code BusChild#reload}.
  *
  * <p>With bus-auth {@code soft}, subscriptions that {@code enforce} would refuse are counted. Each subject counts once
  * per connection; the log has an example at most once a minute for each endpoint. The node checks soon after a login,

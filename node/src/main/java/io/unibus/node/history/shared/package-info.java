@@ -5,8 +5,8 @@
  *   <li>The server of a publisher passes the message to its own node.
  *   <li>The node's {@code HistorySequencer} gives it the next position, and appends it to the room's subject in the shard. The write
  *       expects the last record that the node knows, so of two nodes that choose one position, only one succeeds.
- *   <li>The shard republishes the record to all nodes. Each notes the new head in its {@code SharedIndex}, and publishes the receipt
- *       to the peers of its own server.
+ *   <li>The shard republishes the record to all nodes. Each notes the new head in its {@code SharedIndex}. The writer publishes the
+ *       receipt to the peers of all nodes, in the {@code ReceiptOrder}.
  * </ol>
  *
  * <p>Each record has its time and the room's running sum of bytes, so a read applies the room's limits exactly. The {@code
