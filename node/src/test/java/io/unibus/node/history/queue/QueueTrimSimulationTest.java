@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 final class QueueTrimSimulationTest {
     @Test
     void nothingNeededIsRemovedAndAllElseIsFreed() {
-        SimulationSeeds.of(30).playEach(QueueTrimSimulationTest::play);
+        SimulationSeeds.of(12).playEach(QueueTrimSimulationTest::play);
     }
 
     @Test

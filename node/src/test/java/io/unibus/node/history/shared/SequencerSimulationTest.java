@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 final class SequencerSimulationTest {
     @Test
     void positionsHaveNoGapAndNoMessageIsStoredTwice() {
-        SimulationSeeds.of(40).playEach(SequencerSimulationTest::play);
+        SimulationSeeds.of(40, 16).playEach(SequencerSimulationTest::play);
     }
 
     @Test
@@ -75,7 +75,10 @@ final class SequencerSimulationTest {
             time.endFaults();
             time.runFor(LONG_FAULT_MILLIS + 10_000);
 
-            requireReceipts(() -> rooms.forEach(room -> publish(room, expectingHead(room), 0, 0)));
+            // The first message of a room may meet a node that has missed its last record.
+            boolean isConditional = time.below(2) == 0;
+            requireReceipts(() ->
+                    rooms.forEach(room -> publish(room, isConditional ? expectingHead(room) : new Headers(), 0, 0)));
             requireReceipts(() -> IntStream.range(0, 5).forEach(burst -> publishBurst(0)));
             time.runFor(5_000);
             nodes.forEach(node -> time.check(node.idleMillis() >= 5_000, "a node does not come to rest"));
