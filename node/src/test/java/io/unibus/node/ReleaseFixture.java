@@ -4,6 +4,7 @@ import io.unibus.client.Identity;
 import io.unibus.node.config.NodeOption;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,9 @@ public record ReleaseFixture(String store, Path directory) {
     public static ReleaseFixture unpack(String version, String store, Path directory) {
         String archive = "/releases/" + version + "/" + store + ".zip";
         InputStream packed = Objects.requireNonNull(ReleaseFixture.class.getResourceAsStream(archive), archive);
+        for (int part = 1; ReleaseFixture.class.getResource(archive + "." + part) != null; part++) {
+            packed = new SequenceInputStream(packed, ReleaseFixture.class.getResourceAsStream(archive + "." + part));
+        }
         try (ZipInputStream zip = new ZipInputStream(packed)) {
             Files.createDirectories(directory);
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {

@@ -10,6 +10,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.From;
 import io.unibus.client.Identity;
 import io.unibus.client.MessageHistory;
+import io.unibus.client.Polling;
 import io.unibus.client.ProblemException;
 import io.unibus.client.Profile;
 import io.unibus.client.RoomMessage;
@@ -55,7 +56,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  *
  * <p>{@code node/src/test/resources/releases} has what a release really stored, with its snapshots and responses.
  * {@code dev/make-release-fixtures VERSION COMMIT} makes these archives, and this test opens them: add each release
- * here and in {@code ReleasedStateDirectoryTest}. The messages of 0.1 and 0.2 expire in December 2036.
+ * here and in {@code ReleasedStateDirectoryTest}. The messages and files of 0.1 to 0.3 expire in December 2036.
  * {@code ReleasedExamplesIT} runs the examples of 0.0.
  */
 final class ReleasedDataIT {
@@ -68,7 +69,7 @@ final class ReleasedDataIT {
     Path directory;
 
     @ParameterizedTest
-    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv"})
+    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv"})
     void nodeHasTheRecordsOfTheRelease(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -79,7 +80,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv"})
+    @CsvSource({"0.0, sqlite", "0.0, kv", "0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv"})
     void snapshotsAreImportedWhole(String version, String store) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -91,7 +92,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3"})
     void commandsReadADatabaseBeforeTheFirstStartAndLeaveItAsItIs(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "sqlite", directory);
         Path database = fixture.dataDir().resolve("unibus.db");
@@ -108,7 +109,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.0", "0.1", "0.2"})
+    @CsvSource({"0.0", "0.1", "0.2", "0.3"})
     void bucketsAreRescuedBeforeTheFirstStart(String version) {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -149,10 +150,10 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv"})
+    @CsvSource({"0.1, sqlite", "0.1, kv", "0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv"})
     void peerReadsTheHistoryAndGoesOnAtItsSavedPosition(String version, String store) throws Exception {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
-        List<String> stored = storedMessages();
+        List<String> stored = storedMessages("history.jsonl");
 
         try (TestNode node = fixture.startNode();
                 UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
@@ -179,13 +180,13 @@ final class ReleasedDataIT {
         try (TestNode node = fixture.startNode();
                 Connection account = Nats.connect(node.bus(), new KeyLogin(keys));
                 UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
-            while (!account.jetStreamManagement()
-                    .getStreamNames(BusSubjects.ALL_WRITTEN)
-                    .isEmpty()) {
-                assertThat(System.nanoTime()).as("converted in time").isLessThan(deadline);
-                Thread.sleep(10);
-            }
+            Polling.everyMillis(10)
+                    .await(
+                            "the conversion",
+                            PATIENCE,
+                            () -> account.jetStreamManagement()
+                                    .getStreamNames(BusSubjects.ALL_WRITTEN)
+                                    .isEmpty());
             BusRoom log = bob.room("team.log");
 
             log.publish("after the upgrade").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -197,7 +198,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.1", "0.2"})
+    @CsvSource({"0.1", "0.2", "0.3"})
     void clusterKeyGivesTheSameAuthority(String version) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, "kv", directory);
 
@@ -206,7 +207,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, sqlite", "0.2, kv"})
+    @CsvSource({"0.2, sqlite", "0.2, kv", "0.3, sqlite", "0.3, kv"})
     void profileJobsAndInvitationRemainUsable(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
 
@@ -217,7 +218,7 @@ final class ReleasedDataIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"0.2, kv"})
+    @CsvSource({"0.2, kv", "0.3, kv"})
     void snapshotRestoresMessagesJobsAndInvitation(String version, String store) throws IOException {
         ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
         Path restored = directory.resolve("restored");
@@ -227,14 +228,86 @@ final class ReleasedDataIT {
         try (TestNode node = TestNode.start(restored, Map.of());
                 UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"));
                 MessageHistory history = bob.room("team.log").history(From.beginning())) {
-            assertThat(history).map(message -> describe(message)).isEqualTo(storedMessages());
+            assertThat(history).map(message -> describe(message)).isEqualTo(storedMessages("history.jsonl"));
             assertJobsContinue(node);
             assertInvitationHolds(fixture, node);
         }
     }
 
-    private List<String> storedMessages() throws IOException {
-        return Files.readAllLines(directory.resolve("history.jsonl")).stream()
+    @ParameterizedTest
+    @CsvSource({"0.3, sqlite", "0.3, kv"})
+    void queueSharedHistoryAndFileRemainUsable(String version, String store) throws Exception {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+
+        try (TestNode node = fixture.startNode()) {
+            assertSharedRoomContinues(fixture, node);
+            assertQueueContinues(fixture, node);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0.3, kv"})
+    void snapshotRestoresQueueSharedHistoryAndFile(String version, String store) throws Exception {
+        ReleaseFixture fixture = ReleaseFixture.unpack(version, store, directory);
+        Path restored = directory.resolve("restored");
+
+        run("snapshot import " + fixture.snapshot() + " --data-dir " + restored);
+
+        try (TestNode node = TestNode.start(restored, Map.of())) {
+            assertSharedRoomContinues(fixture, node);
+            assertQueueContinues(fixture, node);
+        }
+    }
+
+    private void assertSharedRoomContinues(ReleaseFixture fixture, TestNode node) throws Exception {
+        try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+            BusRoom shared = bob.room("team.shared");
+            shared.publish("after the upgrade").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+
+            List<RoomMessage> read = new ArrayList<>();
+            try (MessageHistory history = shared.history(From.beginning())) {
+                history.forEach(read::add);
+            }
+            assertThat(read)
+                    .as("three texts, the file's announcement, and the new text")
+                    .hasSize(5);
+            assertThat(read.subList(0, 3)).map(message -> describe(message)).isEqualTo(storedMessages("shared.jsonl"));
+            assertThat(read.get(4).text()).isEqualTo("after the upgrade");
+            assertThat(shared.files().list())
+                    .singleElement()
+                    .satisfies(file -> assertThat(shared.files().download(file.id(), directory.resolve(file.id())))
+                            .hasSameBinaryContentAs(directory.resolve("report.txt")));
+        }
+    }
+
+    /** Asserts that the jobs before and after the checkpoint run. The log no longer has the frames before it. */
+    private void assertQueueContinues(ReleaseFixture fixture, TestNode node) throws IOException {
+        try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
+            JobQueue jobs = bob.room("team.queue").jobs();
+            jobs.work("shout", job -> job.reply(job.text() + "!"));
+            jobs.work("write", job -> job.reply(job.step("draft", () -> "a new draft")));
+            jobs.work("copy", job -> job.replyWith(job.content()));
+
+            assertThat(resultOf(jobs, "waiting")).isEqualTo("waiting!");
+            assertThat(resultOf(jobs, "late")).isEqualTo("late!");
+            assertThat(jobs.submit(JobRequest.to("write").key("stepped"))
+                            .await(PATIENCE)
+                            .text())
+                    .isEqualTo("stored draft");
+            assertThat(jobs.schedules())
+                    .map(schedule -> List.of(schedule.name(), schedule.service(), schedule.cron(), schedule.zone()))
+                    .containsExactly(List.of("leap", "report", "0 9 29 2 *", "Europe/Berlin"));
+            if (fixture.store().equals("kv")) {
+                assertThat(directory.resolve("large.txt"))
+                        .hasBinaryContent(jobs.submit(JobRequest.to("copy").key("large"))
+                                .await(PATIENCE)
+                                .bytes());
+            }
+        }
+    }
+
+    private List<String> storedMessages(String file) throws IOException {
+        return Files.readAllLines(directory.resolve(file)).stream()
                 .map(line -> describe(json(line)))
                 .toList();
     }
