@@ -10,7 +10,7 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.file.FileCluster;
 import io.unibus.node.file.FileIndex;
-import io.unibus.node.file.FileStorage;
+import io.unibus.node.file.FileStreams;
 import io.unibus.node.file.NodeFiles;
 import io.unibus.node.history.HistorySettings;
 import io.unibus.node.history.RoomHistories;
@@ -97,7 +97,7 @@ final class StoreModule {
             InstantSource clock) {
         return new NodeFiles(
                 store,
-                new FileStorage(account, nanoTime, config.opTimeout()),
+                new FileStreams(account, nanoTime, config.opTimeout()),
                 index,
                 config.fileLimits(),
                 () -> Math.max(0, diskShare - histories.budgetedBytes()),

@@ -7,7 +7,7 @@ import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.UserLimits;
 import io.unibus.node.history.RoomHistories;
 import io.unibus.node.history.queue.QueueAccess;
-import io.unibus.node.history.stream.HistoryPage;
+import io.unibus.node.history.stream.RecordPage;
 import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
@@ -192,7 +192,7 @@ public final class ControlPlane {
      * Reads a page of a room's history for a member, see {@link RoomHistories#read}. The permission check is as old as
      * the request, so the answer must be sent within the operation time-out.
      */
-    public Outcome<HistoryPage> history(AdmittedCaller caller, RoomId id, long after, int limit) {
+    public Outcome<RecordPage> history(AdmittedCaller caller, RoomId id, long after, int limit) {
         return findAsMember(caller, id)
                 .flatMap(state -> state.room().policy().history().isPresent()
                         ? Outcome.done(histories.read(state, caller.endpoint(), after, limit))

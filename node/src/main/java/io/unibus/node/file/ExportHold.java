@@ -1,9 +1,9 @@
 package io.unibus.node.file;
 
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryUnavailableException;
-import io.unibus.node.history.stream.QueueStream.Freshness;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,30 +26,30 @@ final class ExportHold implements AutoCloseable {
 
     private final String key = PREFIX + UUID.randomUUID();
     private final DaemonWorker worker = new DaemonWorker("file-hold");
-    private final FileStorage storage;
+    private final FileStreams storage;
     private final InstantSource clock;
     private volatile Instant renewedAt;
     private volatile boolean hadGap;
     private volatile boolean wasWritten;
 
-    private ExportHold(FileStorage storage, InstantSource clock) {
+    private ExportHold(FileStreams storage, InstantSource clock) {
         this.storage = storage;
         this.clock = clock;
         this.renewedAt = clock.instant();
     }
 
-    static ExportHold take(FileStorage storage, InstantSource clock) {
+    static ExportHold take(FileStreams storage, InstantSource clock) {
         ExportHold hold = new ExportHold(storage, clock);
         hold.renewRepeatedly();
         return hold;
     }
 
     /** Returns whether any export runs, and removes the holds of those that have died. */
-    static boolean isTaken(FileStorage storage, Instant now) {
+    static boolean isTaken(FileStreams storage, Instant now) {
         List<String> keys = new ArrayList<>();
         var unused = storage.records().list(PREFIX + "*", Freshness.CONFIRMED, keys::add);
         for (String key : keys) {
-            for (HistoryRecord hold : storage.records()
+            for (StreamRecord hold : storage.records()
                     .get(List.of(key), Freshness.CONFIRMED)
                     .orElseThrow()
                     .values()) {
@@ -74,7 +74,7 @@ final class ExportHold implements AutoCloseable {
             }
             hadGap = hasLapsed();
             renewedAt = clock.instant();
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             log.debug("the hold on the files was not renewed: {}", e.getMessage());
         }
         worker.after(PERIOD_MILLIS, this::renewRepeatedly);
@@ -87,7 +87,7 @@ final class ExportHold implements AutoCloseable {
             if (wasWritten) {
                 storage.records().purge(List.of(key), storage.records().list(key, Freshness.ANY, found -> {}));
             }
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             log.debug("the hold on the files is left to expire: {}", e.getMessage());
         }
     }

@@ -1,8 +1,8 @@
 package io.unibus.node.file;
 
 import io.unibus.node.file.FileRecord.Phase;
-import io.unibus.node.history.stream.HistoryUnavailableException;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.Room;
@@ -26,7 +26,7 @@ public final class FileAccess {
     /** The interval at which an upload notes that it is not abandoned. */
     private static final Duration ACTIVITY_PERIOD = Duration.ofMinutes(10);
 
-    private final FileStorage storage;
+    private final FileStreams storage;
     private final FileIndex index;
     private final FileBudget budget;
     private final Runnable afterDeletion;
@@ -35,7 +35,7 @@ public final class FileAccess {
     private final Instant now;
 
     FileAccess(
-            FileStorage storage,
+            FileStreams storage,
             FileIndex index,
             FileBudget budget,
             Runnable afterDeletion,
@@ -133,7 +133,7 @@ public final class FileAccess {
             return storage.read(file, chunk)
                     .map(Outcome::done)
                     .orElseGet(() -> status(id).map(undeleted -> {
-                        throw new HistoryUnavailableException("chunk " + chunk + " of file " + id + " is missing");
+                        throw new StreamUnavailableException("chunk " + chunk + " of file " + id + " is missing");
                     }));
         });
     }

@@ -5,7 +5,7 @@ import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.node.config.FileLimits;
 import io.unibus.node.config.NodeOption;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.RejectionCode;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * sizes. Thread-safe.
  */
 final class FileBudget {
-    private final FileStorage storage;
+    private final FileStreams storage;
     private final FileIndex index;
     private final FileLimits limits;
     private final LongSupplier diskBytes;
@@ -34,7 +34,7 @@ final class FileBudget {
     @GuardedBy("this")
     private final List<FileRecord> reserving = new ArrayList<>();
 
-    FileBudget(FileStorage storage, FileIndex index, FileLimits limits, LongSupplier diskBytes, FileCluster cluster) {
+    FileBudget(FileStreams storage, FileIndex index, FileLimits limits, LongSupplier diskBytes, FileCluster cluster) {
         this.storage = storage;
         this.index = index;
         this.limits = limits;

@@ -1,7 +1,7 @@
 package io.unibus.node.file;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
@@ -36,12 +36,12 @@ public final class FileExport implements AutoCloseable {
 
     private static final Duration HOLD_LIMIT = Duration.ofSeconds(3);
 
-    private final FileStorage storage;
+    private final FileStreams storage;
     private final ExportHold hold;
     private final InstantSource clock;
     private List<FileRecord> listed = List.of();
 
-    private FileExport(FileStorage storage, ExportHold hold, InstantSource clock) {
+    private FileExport(FileStreams storage, ExportHold hold, InstantSource clock) {
         this.storage = storage;
         this.hold = hold;
         this.clock = clock;
@@ -49,7 +49,7 @@ public final class FileExport implements AutoCloseable {
 
     /** @param account leads to the account {@code HISTORY} */
     public static FileExport begin(ConnectionSource account) {
-        FileStorage storage = new FileStorage(account, System::nanoTime, PATIENCE);
+        FileStreams storage = new FileStreams(account, System::nanoTime, PATIENCE);
         InstantSource clock = InstantSource.system();
         return new FileExport(storage, ExportHold.take(storage.withLimit(HOLD_LIMIT), clock), clock);
     }
@@ -67,9 +67,9 @@ public final class FileExport implements AutoCloseable {
                             .sorted(Comparator.comparing(file -> file.key().text()))
                             .toList();
             if (storage.exists() && hold.hasLapsed()) {
-                throw new HistoryUnavailableException("files of jobs may have been freed while the queues were copied");
+                throw new StreamUnavailableException("files of jobs may have been freed while the queues were copied");
             }
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             throw unavailable(String.valueOf(e.getMessage()));
         }
     }
@@ -169,7 +169,7 @@ public final class FileExport implements AutoCloseable {
                 if (outage.isEmpty()) {
                     return read.get();
                 }
-            } catch (HistoryUnavailableException e) {
+            } catch (StreamUnavailableException e) {
                 if (Thread.currentThread().isInterrupted()) {
                     throw unavailable("interrupted");
                 }

@@ -1,8 +1,8 @@
 package io.unibus.node.file;
 
 import io.unibus.node.history.HistoryImport;
-import io.unibus.node.history.stream.HistoryUnavailableException;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.internal.file.FileStatus;
 import io.unibus.store.Outcome;
 import io.unibus.store.errors.StoreUnavailableException;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * an interrupted one. The limits for new files do not apply. Not thread-safe.
  */
 public final class FileImport {
-    private final FileStorage storage;
+    private final FileStreams storage;
     private final HistoryImport.Target target;
     private final ProgressListener progress;
     private final InstantSource clock = InstantSource.system();
@@ -39,7 +39,7 @@ public final class FileImport {
     private long chunksWritten;
 
     public FileImport(HistoryImport.Target target, ProgressListener progress) {
-        this.storage = new FileStorage(target.account(), System::nanoTime, FileExport.PATIENCE);
+        this.storage = new FileStreams(target.account(), System::nanoTime, FileExport.PATIENCE);
         this.target = target;
         this.progress = progress;
     }
@@ -73,7 +73,7 @@ public final class FileImport {
                 storage.find(key, Freshness.CONFIRMED).ifPresent(file -> storage.delete(file, clock.instant()));
                 copied.remove(key);
             }
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             throw FileExport.unavailable(String.valueOf(e.getMessage()));
         }
     }
@@ -102,8 +102,8 @@ public final class FileImport {
                     key,
                     found -> Outcome.done(found.filter(same -> same.upload().equals(file.upload())
                                     && same.phase().compareTo(FileRecord.Phase.COMPLETE) <= 0)
-                            .orElseThrow(() ->
-                                    new HistoryUnavailableException("file " + key.id() + " was deleted meanwhile"))
+                            .orElseThrow(
+                                    () -> new StreamUnavailableException("file " + key.id() + " was deleted meanwhile"))
                             .completed(status.descriptor().orElseThrow(), status.storedAt())
                             .attachedAt(entry.attached())));
             copied.putIfAbsent(key, !file.isComplete());

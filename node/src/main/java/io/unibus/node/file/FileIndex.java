@@ -1,8 +1,8 @@
 package io.unibus.node.file;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.unibus.node.history.stream.HistoryUnavailableException;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.store.kv.Deadline;
 import java.time.Duration;
 import java.util.HashSet;
@@ -53,8 +53,8 @@ public final class FileIndex {
         return usage;
     }
 
-    /** @throws HistoryUnavailableException when the changes cannot be read in time; the next reading continues this one */
-    List<FileRecord> read(FileStorage storage, Freshness freshness) {
+    /** @throws StreamUnavailableException when the changes cannot be read in time; the next reading continues this one */
+    List<FileRecord> read(FileStreams storage, Freshness freshness) {
         if (!storage.exists()) {
             return List.of();
         }
@@ -69,11 +69,11 @@ public final class FileIndex {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        throw new HistoryUnavailableException("the list of files is still being read");
+        throw new StreamUnavailableException("the list of files is still being read");
     }
 
     @GuardedBy("reading")
-    private List<FileRecord> catchUp(FileStorage storage, Freshness freshness) {
+    private List<FileRecord> catchUp(FileStreams storage, Freshness freshness) {
         if (end.hasPassed()) {
             files.clear();
             through.set(0);
@@ -101,7 +101,7 @@ public final class FileIndex {
     }
 
     /** Forgets the files whose deletion this node has missed, as in a long pause. Returns whether there were any. */
-    boolean forgetPurged(FileStorage storage) {
+    boolean forgetPurged(FileStreams storage) {
         if (files.isEmpty()) {
             return false;
         }

@@ -1,8 +1,8 @@
 package io.unibus.node.file;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
-import io.unibus.node.history.stream.QueueStream.Freshness;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
 import java.time.Duration;
@@ -25,7 +25,7 @@ final class FileKeeper implements AutoCloseable {
 
     private final DaemonWorker worker = new DaemonWorker("file-keeper");
     private final AtomicBoolean isFreeingDue = new AtomicBoolean();
-    private final FileStorage storage;
+    private final FileStreams storage;
     private final FileSweep sweep;
     private final FileCluster cluster;
     private final InstantSource clock;
@@ -34,7 +34,7 @@ final class FileKeeper implements AutoCloseable {
     private boolean hasFiles;
     private int failures;
 
-    FileKeeper(Store store, FileStorage storage, FileIndex index, FileCluster cluster, InstantSource clock) {
+    FileKeeper(Store store, FileStreams storage, FileIndex index, FileCluster cluster, InstantSource clock) {
         this.storage = storage.withLimit(REQUEST_LIMIT);
         this.sweep = new FileSweep(store, this.storage, index);
         this.cluster = cluster;
@@ -79,7 +79,7 @@ final class FileKeeper implements AutoCloseable {
                 log.info("the stored files can be checked again");
             }
             failures = 0;
-        } catch (HistoryUnavailableException | StoreException e) {
+        } catch (StreamUnavailableException | StoreException e) {
             if (hasFiles && ++failures == FAILURES_TO_WARN) {
                 log.warn("the stored files cannot be checked now, trying again: {}", e.getMessage());
             } else {

@@ -1,7 +1,7 @@
 package io.unibus.node.file;
 
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
@@ -124,7 +124,7 @@ record FileRecord(
         });
     }
 
-    static FileRecord decode(HistoryRecord stored) {
+    static FileRecord decode(StreamRecord stored) {
         try {
             JsonObject json = JsonObject.parse(stored.data());
             FileStatus status = FileStatus.fromJson(json);
@@ -139,7 +139,7 @@ record FileRecord(
                     json.requiredLong("attached"),
                     stored.sequence());
         } catch (MalformedException e) {
-            throw new HistoryUnavailableException("the record of a file is damaged: " + e.getMessage());
+            throw new StreamUnavailableException("the record of a file is damaged: " + e.getMessage());
         }
     }
 }

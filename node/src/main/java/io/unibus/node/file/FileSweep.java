@@ -1,7 +1,7 @@
 package io.unibus.node.file;
 
 import io.unibus.node.file.FileRecord.Phase;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import java.time.Duration;
@@ -19,12 +19,12 @@ final class FileSweep {
     private static final Duration HELD_PERIOD = Duration.ofSeconds(15);
 
     private final Store store;
-    private final FileStorage storage;
+    private final FileStreams storage;
     private final FileIndex index;
     private final HeldFileSweep held;
     private Instant heldSweptAt = Instant.EPOCH;
 
-    FileSweep(Store store, FileStorage storage, FileIndex index) {
+    FileSweep(Store store, FileStreams storage, FileIndex index) {
         this.store = store;
         this.storage = storage;
         this.index = index;

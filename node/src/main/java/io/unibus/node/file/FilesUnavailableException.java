@@ -1,6 +1,6 @@
 package io.unibus.node.file;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamUnavailableException;
 
 /** Thrown when files cannot be read or changed now; a later attempt may succeed. The message is for the log. */
 public final class FilesUnavailableException extends RuntimeException {
@@ -14,7 +14,7 @@ public final class FilesUnavailableException extends RuntimeException {
         this.detail = "This is not possible now, because " + reason + "; try again.";
     }
 
-    FilesUnavailableException(HistoryUnavailableException cause) {
+    FilesUnavailableException(StreamUnavailableException cause) {
         super(cause.getMessage(), cause);
         this.detail = "Files cannot be read or stored now; try again, or use another node.";
     }

@@ -1,10 +1,10 @@
 package io.unibus.node.file;
 
 import io.unibus.node.history.queue.StoredManifest;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueStream;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -27,12 +27,12 @@ final class HeldFileSweep {
 
     private static final Logger log = LoggerFactory.getLogger(HeldFileSweep.class);
 
-    private final FileStorage storage;
+    private final FileStreams storage;
 
     /** A record includes its revision, so any change of a file ends its entry. */
     private final Map<FileRecord, Instant> unneededSince = new HashMap<>();
 
-    HeldFileSweep(FileStorage storage) {
+    HeldFileSweep(FileStreams storage) {
         this.storage = storage;
     }
 
@@ -42,7 +42,7 @@ final class HeldFileSweep {
         held.stream().collect(Collectors.groupingBy(file -> file.key().room())).forEach((room, files) -> {
             try {
                 unneeded.addAll(sweep(storage.queue(room), files, now));
-            } catch (HistoryUnavailableException e) { // the keeper of queues warns
+            } catch (StreamUnavailableException e) { // the keeper of queues warns
                 log.debug("the files of queue {} are kept: {}", room, e.getMessage());
             }
         });

@@ -1,7 +1,7 @@
 package io.unibus.node.file;
 
 import io.unibus.node.config.FileLimits;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 
 /** Serves the files of rooms to members, and frees them. Thread-safe; started once, closed by whoever started it. */
 public final class NodeFiles implements AutoCloseable {
-    private final FileStorage storage;
+    private final FileStreams storage;
     private final FileIndex index;
     private final FileBudget budget;
     private final FileKeeper keeper;
@@ -22,7 +22,7 @@ public final class NodeFiles implements AutoCloseable {
     /** @param diskBytes returns the disk space that the histories and the control plane leave for all files */
     public NodeFiles(
             Store store,
-            FileStorage storage,
+            FileStreams storage,
             FileIndex index,
             FileLimits limits,
             LongSupplier diskBytes,
@@ -56,7 +56,7 @@ public final class NodeFiles implements AutoCloseable {
                 throw new FilesUnavailableException("this node is moving to a cluster");
             }
             return answer;
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             throw new FilesUnavailableException(e);
         }
     }

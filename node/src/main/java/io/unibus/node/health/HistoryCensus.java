@@ -1,9 +1,5 @@
 package io.unibus.node.health;
 
-import io.nats.client.Message;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
 import io.unibus.bootstrap.health.ClusterState;
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
 import io.unibus.bootstrap.health.PeriodicTask;
@@ -14,10 +10,10 @@ import io.unibus.node.config.NodeConfig;
 import io.unibus.node.file.FileIndex;
 import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.node.history.stream.StreamNames;
-import io.unibus.protocol.JsonWriter;
+import io.unibus.node.jetstream.JetStreamClient;
+import io.unibus.node.jetstream.StreamStatus;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
-import io.unibus.store.errors.StoreException;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -27,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import javax.inject.Inject;
 import javax.inject.Singleton;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +42,7 @@ public final class HistoryCensus implements AutoCloseable {
     private static final Duration PAGE_LIMIT = Duration.ofSeconds(3);
 
     private final String ownName;
-    private final NodeBus bus;
+    private final JetStreamClient client;
     private final FileIndex files;
     private final SharedHistories shared;
     private final long fileMaxBytes;
@@ -71,7 +66,7 @@ public final class HistoryCensus implements AutoCloseable {
             Optional<ClusterKeeper> cluster,
             InstantSource clock) {
         this.ownName = config.name();
-        this.bus = bus;
+        this.client = new JetStreamClient(() -> bus.child().historyConnection(), System::nanoTime);
         this.files = files;
         this.shared = shared;
         this.fileMaxBytes = config.fileLimits().totalBytes();
@@ -140,36 +135,17 @@ public final class HistoryCensus implements AutoCloseable {
         return Optional.of(found);
     }
 
-    /** Lists the streams of a server without a cluster, a page at a time; empty if it does not answer. */
-    private Optional<Map<String, HistoryState>> listOwn() throws InterruptedException {
+    /** Lists the streams of a server without a cluster; empty if it does not answer. */
+    private Optional<Map<String, HistoryState>> listOwn() {
         Map<String, HistoryState> found = new HashMap<>();
         try {
-            for (int offset = 0; ; ) {
-                JsonValue page = page(offset);
-                List<JsonValue> streams = JsonValueUtils.readArray(page, "streams");
-                streams.forEach(stream -> own(stream).ifPresent(history -> found.put(nameOf(stream), history)));
-                offset += streams.size();
-                if (streams.isEmpty() || offset >= JsonValueUtils.readInteger(page, "total", 0)) {
-                    return Optional.of(found);
-                }
-            }
-        } catch (IOException | StoreException | IllegalStateException e) { // the check of readiness reports the cause
+            client.list(PAGE_LIMIT)
+                    .forEach(stream -> own(stream).ifPresent(history -> found.put(stream.name(), history)));
+            return Optional.of(found);
+        } catch (StreamUnavailableException e) { // the check of readiness reports the cause
             log.debug("the histories cannot be listed", e);
             return Optional.empty();
         }
-    }
-
-    private JsonValue page(int offset) throws IOException, InterruptedException {
-        byte[] request = JsonWriter.object(json -> json.field("offset", offset));
-        @Nullable Message answer = bus.child().historyConnection().request("$JS.API.STREAM.LIST", request, PAGE_LIMIT);
-        if (answer == null) {
-            throw new IOException("nats-server does not answer");
-        }
-        JsonValue page = JsonParser.parse(answer.getData());
-        if (JsonValueUtils.readValue(page, "error") != null) {
-            throw new IOException("nats-server answers " + page.toJson());
-        }
-        return page;
     }
 
     private static Optional<RoomId> roomOf(String stream) {
@@ -179,23 +155,16 @@ public final class HistoryCensus implements AutoCloseable {
         return StreamNames.OF_FILES.contains(stream) ? Optional.of(FileState.ALL_ROOMS) : StreamNames.roomOf(stream);
     }
 
-    private static String nameOf(JsonValue stream) {
-        return JsonValueUtils.readString(JsonValueUtils.readObject(stream, "config"), "name", "");
-    }
-
-    private Optional<HistoryState> own(JsonValue stream) {
-        JsonValue config = JsonValueUtils.readObject(stream, "config");
-        JsonValue state = JsonValueUtils.readObject(stream, "state");
-        Optional<Long> last = Optional.of(JsonValueUtils.readLong(state, "last_seq", 0));
-        return roomOf(nameOf(stream))
+    private Optional<HistoryState> own(StreamStatus stream) {
+        return roomOf(stream.name())
                 .map(room -> new HistoryState(
                         room,
-                        JsonValueUtils.readLong(state, "messages", 0),
-                        JsonValueUtils.readLong(state, "bytes", 0),
-                        JsonValueUtils.readLong(config, "max_bytes", 0),
+                        stream.messages(),
+                        stream.bytes(),
+                        stream.maxBytes(),
                         1,
                         Optional.of(ownName),
-                        List.of(new ReplicaState(ownName, true, true, false, 0, last))));
+                        List.of(new ReplicaState(ownName, true, true, false, 0, Optional.of(stream.last())))));
     }
 
     @Override

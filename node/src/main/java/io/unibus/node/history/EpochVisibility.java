@@ -1,7 +1,7 @@
 package io.unibus.node.history;
 
-import io.unibus.node.history.stream.HistoryRecord;
 import io.unibus.node.history.stream.RecordVisibility;
+import io.unibus.node.jetstream.StreamRecord;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Epoch;
 import io.unibus.protocol.RoomId;
@@ -33,7 +33,7 @@ final class EpochVisibility implements RecordVisibility {
     }
 
     @Override
-    public Verdict of(HistoryRecord record) {
+    public Verdict of(StreamRecord record) {
         Optional<Epoch> epoch = epochOf(record.data());
         if (epoch.isEmpty()) {
             return Verdict.SHOWN;

@@ -1,7 +1,7 @@
 package io.unibus.node.history;
 
-import io.nats.client.api.Replica;
 import io.unibus.node.history.stream.HistoryRange;
+import io.unibus.node.jetstream.StreamStatus;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.snapshot.HistorySource;
@@ -20,7 +20,7 @@ interface HistoryCopies {
      * @param createdAt the position that its first message had, or will have
      * @param behind the replicas that are online and lack messages
      */
-    record State(HistoryRange range, long createdAt, List<Replica> behind) {
+    record State(HistoryRange range, long createdAt, List<StreamStatus.Lag> behind) {
         boolean isEmpty() {
             return range.first() > range.last();
         }

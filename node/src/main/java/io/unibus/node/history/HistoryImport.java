@@ -4,7 +4,7 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.history.shared.SharedRoom;
 import io.unibus.node.history.stream.HistorySubjects;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
@@ -298,7 +298,7 @@ public final class HistoryImport {
         return new StoreUnavailableException(
                 "the copy of the history of room " + room + " " + finding
                         + ". To do: make sure that nobody uses the target yet, and try again",
-                new HistoryUnavailableException("its copy " + finding));
+                new StreamUnavailableException("its copy " + finding));
     }
 
     /** Passes once over some histories of a source, and reports each message that is read. */

@@ -3,9 +3,10 @@ package io.unibus.node.history;
 import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.HistorySubjects;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.StreamNames;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.node.jetstream.Creation;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -84,7 +84,7 @@ final class HistoryKeeper implements AutoCloseable {
     void created(Room room, HistoryPolicy policy, Duration limit) {
         try {
             create(room, policy, 1, limit);
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             log.info("the stream of room {} could not be created yet, trying again: {}", room.roomId(), e.getMessage());
             worker.execute(this::reconcile);
         }
@@ -121,13 +121,13 @@ final class HistoryKeeper implements AutoCloseable {
                 failures.addAll(raiseReplicas());
                 failures.addAll(convertSubjects(rooms));
                 if (!failures.isEmpty()) {
-                    throw new HistoryUnavailableException(failures.size()
+                    throw new StreamUnavailableException(failures.size()
                             + " streams are not as they should be; the first error: " + failures.get(0));
                 }
                 mayHaveStreams = !rooms.isEmpty() || hasShards;
             }
             reportTrouble(false, "");
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             reportTrouble(true, String.valueOf(e.getMessage()));
         } catch (StoreException e) { // the store logs it
             log.debug("the rooms with history cannot be read now: {}", e.getMessage());
@@ -180,7 +180,7 @@ final class HistoryKeeper implements AutoCloseable {
             create(room, room.policy().history().orElseThrow(), HistoryRange.firstAfterLoss(), CREATION_LIMIT);
             log.info("created the missing history of room {}", room.roomId());
             return Optional.empty();
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             return Optional.of("that of room " + room.roomId() + " cannot be created: " + e.getMessage());
         }
     }
@@ -188,27 +188,11 @@ final class HistoryKeeper implements AutoCloseable {
     private void create(Room room, HistoryPolicy policy, long first, Duration limit) {
         RoomId id = room.roomId();
         if (room.policy().isQueue()) {
-            create(id, count -> streams.createQueue(id, count, limit));
-            create(id, count -> streams.createLog(id, policy, count, limit));
+            Creation.withMajorityOf(replicas.getAsInt(), count -> streams.createQueue(id, count, limit));
+            Creation.withMajorityOf(replicas.getAsInt(), count -> streams.createLog(id, policy, count, limit));
         } else {
-            create(id, count -> streams.create(id, policy, first, count, limit));
+            Creation.withMajorityOf(replicas.getAsInt(), count -> streams.create(id, policy, first, count, limit));
         }
-    }
-
-    /**
-     * Creates a stream of a room. When too few servers are available, it gets fewer replicas than the buckets have,
-     * but at least a majority of that number: an acknowledged message then survives the loss of any single server, as a
-     * write to the store does.
-     */
-    private void create(RoomId room, IntFunction<HistoryStreams.Creation> withReplicas) {
-        int wanted = replicas.getAsInt();
-        for (int count = wanted; count > wanted / 2; count--) {
-            if (withReplicas.apply(count) == HistoryStreams.Creation.EXISTS) {
-                return;
-            }
-        }
-        throw new HistoryUnavailableException(
-                "there are too few servers for a majority of " + wanted + " replicas of " + room);
     }
 
     private List<String> raiseReplicas() {
@@ -222,7 +206,7 @@ final class HistoryKeeper implements AutoCloseable {
                 try {
                     streams.replicate(stream.getKey(), wanted, CREATION_LIMIT);
                     log.info("changed {} from {} to {} replicas", stream.getKey(), stream.getValue(), wanted);
-                } catch (HistoryUnavailableException e) {
+                } catch (StreamUnavailableException e) {
                     failures.add(stream.getKey() + " keeps " + stream.getValue() + " replicas: " + e.getMessage());
                 }
             }
@@ -242,7 +226,7 @@ final class HistoryKeeper implements AutoCloseable {
                 try {
                     streams.makeOneWay(room.roomId(), CREATION_LIMIT);
                     log.info("the history of room {} is protected now", room.roomId());
-                } catch (HistoryUnavailableException e) {
+                } catch (StreamUnavailableException e) {
                     failures.add("that of room " + room.roomId() + " cannot be converted: " + e.getMessage());
                 }
             }

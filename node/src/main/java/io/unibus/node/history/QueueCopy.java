@@ -5,12 +5,12 @@ import io.unibus.node.history.queue.PinSet;
 import io.unibus.node.history.queue.QueueFrames;
 import io.unibus.node.history.queue.TrimHold;
 import io.unibus.node.history.stream.HistoryRange;
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueCatalog.Checkpoint;
 import io.unibus.node.history.stream.QueueKeys;
 import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.store.snapshot.HistorySource;
@@ -51,7 +51,7 @@ final class QueueCopy implements AutoCloseable {
     /**
      * Copies a queue, and does so again if the copy has a {@link #flaw}.
      *
-     * @throws HistoryUnavailableException when the servers do not answer, or the file cannot be written
+     * @throws StreamUnavailableException when the servers do not answer, or the file cannot be written
      */
     static QueueCopy take(RoomId room, TransferStreams streams, Path directory) {
         QueueStream stream = streams.queue(room);
@@ -71,7 +71,7 @@ final class QueueCopy implements AutoCloseable {
                 copy.close();
             }
         } catch (IOException e) {
-            throw new HistoryUnavailableException(
+            throw new StreamUnavailableException(
                     "no temporary copy of the queue can be made in " + directory + ": " + e.getMessage());
         }
     }
@@ -116,7 +116,7 @@ final class QueueCopy implements AutoCloseable {
     private PinSet readPins(QueueCatalog catalog) {
         try {
             return PinSet.ofNewest(catalog, stream);
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             note(String.valueOf(e.getMessage()));
             return new PinSet(0);
         }
@@ -141,7 +141,7 @@ final class QueueCopy implements AutoCloseable {
         while (!wanted.isEmpty()) {
             hold.renew();
             FramePage page = frames.kept(wanted);
-            for (HistoryRecord frame : page.frames()) {
+            for (StreamRecord frame : page.frames()) {
                 spool.add(new QueueEntry(QueueKeys.frame(frame.sequence()), frame.data()));
             }
             page.firstGone(wanted)

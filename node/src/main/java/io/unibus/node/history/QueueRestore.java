@@ -1,9 +1,10 @@
 package io.unibus.node.history;
 
 import io.unibus.node.history.queue.FramePage;
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.QueueEntry;
 import java.util.Arrays;
@@ -22,16 +23,16 @@ final class QueueRestore {
 
     private QueueRestore() {}
 
-    /** @throws HistoryUnavailableException when the servers do not take them */
+    /** @throws StreamUnavailableException when the servers do not take them */
     static void write(HistorySource.Messages source, QueueStream stream) {
         for (var batch = nextBatch(source); !batch.isEmpty(); batch = nextBatch(source)) {
             stream.put(batch);
-            Map<String, HistoryRecord> stored = stream.get(List.copyOf(batch.keySet()), QueueStream.Freshness.CONFIRMED)
-                    .orElseThrow();
+            Map<String, StreamRecord> stored =
+                    stream.get(List.copyOf(batch.keySet()), Freshness.CONFIRMED).orElseThrow();
             batch.forEach((key, bytes) -> {
-                HistoryRecord value = stored.get(key);
+                StreamRecord value = stored.get(key);
                 if (value == null || !Arrays.equals(value.data(), bytes)) {
-                    throw new HistoryUnavailableException("the copy of its entry " + key + " differs");
+                    throw new StreamUnavailableException("the copy of its entry " + key + " differs");
                 }
             });
         }

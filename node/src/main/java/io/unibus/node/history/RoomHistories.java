@@ -6,12 +6,12 @@ import io.unibus.node.history.queue.RoomQueues;
 import io.unibus.node.history.shared.SharedBus;
 import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.node.history.shared.SharedRoom;
-import io.unibus.node.history.stream.HistoryPage;
 import io.unibus.node.history.stream.HistoryReader;
 import io.unibus.node.history.stream.HistoryStreams;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.JetStreamHistory;
+import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.history.stream.RecordVisibility;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
@@ -165,9 +165,9 @@ public final class RoomHistories implements AutoCloseable {
      * Reads the next page after a sequence, for a member of a room that has a history.
      *
      * @param count the most records, up to {@link #MOST_RECORDS}
-     * @throws HistoryUnavailableException when it cannot be read in time
+     * @throws StreamUnavailableException when it cannot be read in time
      */
-    public HistoryPage read(RoomState state, Endpoint member, long after, int count) {
+    public RecordPage read(RoomState state, Endpoint member, long after, int count) {
         Room room = state.room();
         RecordVisibility visibility =
                 room.policy().encrypted() && !room.policy().isQueue()
@@ -177,16 +177,16 @@ public final class RoomHistories implements AutoCloseable {
         if (placed.isEmpty()) {
             return reader.read(room.roomId(), after, count, withoutOversized(visibility));
         }
-        HistoryPage page = shared.read(
+        RecordPage page = shared.read(
                 placed.get(),
                 room.policy().history().orElseThrow(),
                 opTimeout.dividedBy(READING_DIVISOR),
                 messages -> reader.read(messages, after, count, visibility));
-        return new HistoryPage(
+        return new RecordPage(
                 page.range(),
                 page.through(),
                 page.records(),
-                Optional.of(shared.refusesWrites(room.roomId()) ? HistoryPage.Sharing.FULL : HistoryPage.Sharing.OPEN));
+                Optional.of(shared.refusesWrites(room.roomId()) ? RecordPage.Sharing.FULL : RecordPage.Sharing.OPEN));
     }
 
     /** Returns the storage of a queue for one request of a member. */

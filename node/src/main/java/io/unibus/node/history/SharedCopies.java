@@ -1,6 +1,5 @@
 package io.unibus.node.history;
 
-import io.unibus.client.job.JobInfo.State;
 import io.unibus.node.history.shared.HistoryExtent;
 import io.unibus.node.history.shared.ShardStreams;
 import io.unibus.node.history.shared.SharedReader;
@@ -8,8 +7,8 @@ import io.unibus.node.history.shared.SharedRestore;
 import io.unibus.node.history.shared.SharedRoom;
 import io.unibus.node.history.stream.HistoryMissingException;
 import io.unibus.node.history.stream.HistoryRange;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.StreamNames;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.kv.ConnectionSource;
@@ -73,7 +72,7 @@ final class SharedCopies implements HistoryCopies {
         try { // After one failure, elections have had their time.
             return Optional.of(streams.lastSequence(
                     shard, Deadline.in(silent.isEmpty() ? patience : Duration.ofSeconds(1), System::nanoTime)));
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             silent.put(shard, String.valueOf(e.getMessage()));
             return Optional.empty();
         }

@@ -1,42 +1,38 @@
 package io.unibus.node.history;
 
-import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamOptions;
-import io.nats.client.api.ClusterInfo;
-import io.nats.client.api.Replica;
-import io.nats.client.api.StreamInfo;
-import io.nats.client.api.StreamState;
-import io.unibus.client.job.JobInfo.State;
+import io.nats.client.api.StreamConfiguration;
 import io.unibus.node.history.queue.QueueFrames;
 import io.unibus.node.history.stream.HistoryMessages;
 import io.unibus.node.history.stream.HistoryMissingException;
-import io.unibus.node.history.stream.HistoryPage;
 import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistoryReader;
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.HistorySubjects;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.JetStreamHistory;
-import io.unibus.node.history.stream.LeaderAnswer;
 import io.unibus.node.history.stream.OwnMessages;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.history.stream.RecordVisibility;
 import io.unibus.node.history.stream.StreamNames;
+import io.unibus.node.jetstream.Creation;
+import io.unibus.node.jetstream.JetStreamClient;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamRestore;
+import io.unibus.node.jetstream.StreamRetry;
+import io.unibus.node.jetstream.StreamStatus;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.kv.Deadline;
 import io.unibus.store.snapshot.HistoryFailure;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotMessage;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -52,11 +48,9 @@ final class TransferStreams implements HistoryCopies {
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
-    private static final long PAUSE_MILLIS = 50;
-    private static final int STREAM_NOT_FOUND = 10059;
-    private static final String TOO_FEW_SERVERS = "too few servers run, or have enough disk space for it";
 
     private final ConnectionSource account;
+    private final JetStreamClient client;
     private final JetStreamHistory streams;
     private final HistoryReader reader;
     private final Duration patience;
@@ -65,19 +59,14 @@ final class TransferStreams implements HistoryCopies {
     TransferStreams(ConnectionSource account, HistorySubjects subjects, Duration patience) {
         this.patience = patience;
         this.account = account;
+        this.client = new JetStreamClient(account, System::nanoTime);
         this.streams = new JetStreamHistory(account, () -> subjects, System::nanoTime);
         this.reader = new HistoryReader(streams, System::nanoTime, patience);
     }
 
     Set<String> names() {
-        long deadline = deadline();
-        while (true) {
-            try {
-                return streams.names(patience);
-            } catch (HistoryUnavailableException e) { // also at once, while the servers elect their leader
-                pause(deadline, "the histories cannot be listed", String.valueOf(e.getMessage()));
-            }
-        }
+        return explaining(
+                "the histories cannot be listed", () -> StreamRetry.until(deadline(), () -> client.names(patience)));
     }
 
     @Override
@@ -92,7 +81,7 @@ final class TransferStreams implements HistoryCopies {
      * @param isPatient false to ask only once
      */
     Optional<State> stateOfListed(RoomId room, boolean isPatient) {
-        long deadline = isPatient ? deadline() : System.nanoTime();
+        Deadline deadline = isPatient ? deadline() : Deadline.in(Duration.ZERO, System::nanoTime);
         while (true) {
             Optional<State> state = state(room, deadline);
             if (state.isPresent() || !names().contains(BusSubjects.historyStream(room))) {
@@ -108,7 +97,7 @@ final class TransferStreams implements HistoryCopies {
             throw error;
         }
         var unused = names();
-        Throwable reason = error.getCause() instanceof HistoryUnavailableException cause ? cause : error;
+        Throwable reason = error.getCause() instanceof StreamUnavailableException cause ? cause : error;
         return new HistoryFailure(room, String.valueOf(reason.getMessage()));
     }
 
@@ -117,42 +106,13 @@ final class TransferStreams implements HistoryCopies {
         return unavailable(failureOf(failure.room()), failure.reason());
     }
 
-    private Optional<State> state(RoomId room, long deadline) {
+    private Optional<State> state(RoomId room, Deadline deadline) {
         return state(room, BusSubjects.historyStream(room), deadline);
     }
 
-    private Optional<State> state(RoomId room, String stream, long deadline) {
-        while (true) {
-            try {
-                StreamInfo info = account.connection()
-                        .jetStreamManagement(JetStreamOptions.builder()
-                                .requestTimeout(ATTEMPT)
-                                .build())
-                        .getStreamInfo(stream);
-                if (LeaderAnswer.isCurrent(Objects.requireNonNull(info.getJv()))) {
-                    return Optional.of(stateOf(info));
-                }
-                pause(deadline, room, "it has no leader");
-            } catch (JetStreamApiException e) {
-                if (e.getApiErrorCode() == STREAM_NOT_FOUND) {
-                    return Optional.empty();
-                }
-                pause(deadline, room, e.getErrorDescription());
-            } catch (IOException | IllegalStateException e) {
-                pause(deadline, room, String.valueOf(e.getMessage()));
-            }
-        }
-    }
-
-    private static State stateOf(StreamInfo info) {
-        StreamState state = info.getStreamState();
-        long last = state.getLastSequence();
-        return new State(
-                new HistoryRange(state.getMsgCount() == 0 ? last + 1 : state.getFirstSequence(), last),
-                Math.max(1, info.getConfiguration().getFirstSequence()),
-                Optional.ofNullable(info.getClusterInfo()).map(ClusterInfo::getReplicas).orElse(List.of()).stream()
-                        .filter(replica -> !replica.isOffline() && !replica.isCurrent())
-                        .toList());
+    private Optional<State> state(RoomId room, String stream, Deadline deadline) {
+        return copying(room, () -> StreamRetry.until(deadline, () -> client.probeStatus(stream, ATTEMPT)))
+                .map(status -> new State(HistoryRange.of(status), status.origin(), status.behind()));
     }
 
     @Override
@@ -164,20 +124,20 @@ final class TransferStreams implements HistoryCopies {
     }
 
     void awaitReplicas(RoomId room, String stream) {
-        long deadline = deadline();
+        Deadline deadline = deadline();
         long leastLag = Long.MAX_VALUE;
         while (true) {
-            List<Replica> behind =
+            List<StreamStatus.Lag> behind =
                     state(room, stream, deadline()).map(State::behind).orElse(List.of());
             if (behind.isEmpty()) {
                 return;
             }
-            long lag = behind.stream().mapToLong(Replica::getLag).sum();
+            long lag = behind.stream().mapToLong(StreamStatus.Lag::operations).sum();
             if (lag > 0 && lag < leastLag) {
                 leastLag = lag;
                 deadline = deadline();
             }
-            pause(deadline, room, "its replica on " + behind.get(0).getName() + " does not catch up");
+            pause(deadline, room, "its replica on " + behind.get(0).server() + " does not catch up");
         }
     }
 
@@ -200,7 +160,7 @@ final class TransferStreams implements HistoryCopies {
         private final HistoryMessages stored;
         private final BooleanSupplier isDeleted;
         private final long last;
-        private final Queue<HistoryRecord> page = new ArrayDeque<>();
+        private final Queue<StreamRecord> page = new ArrayDeque<>();
         private long through;
 
         PagedMessages(RoomId room, HistoryMessages stored, BooleanSupplier isDeleted, long last) {
@@ -220,20 +180,20 @@ final class TransferStreams implements HistoryCopies {
                     .map(record -> new SnapshotMessage(record.sequence(), record.time(), record.id(), record.data()));
         }
 
-        private HistoryPage readPage() {
+        private RecordPage readPage() {
             try {
                 return reader.read(
                         stored, through, HistoryReader.MOST_RECORDS, record -> RecordVisibility.Verdict.SHOWN);
             } catch (HistoryMissingException e) {
-                return new HistoryPage(HistoryRange.EMPTY, through, List.of());
+                return new RecordPage(HistoryRange.EMPTY, through, List.of());
             }
         }
 
         private void fetch() {
-            long deadline = deadline();
+            Deadline deadline = deadline();
             long before = through;
             while (true) {
-                HistoryPage read = explaining(failureOf(room), this::readPage);
+                RecordPage read = explaining(failureOf(room), this::readPage);
                 page.addAll(read.records());
                 through = read.through() == before && isDeleted.getAsBoolean() ? last : read.through();
                 if (through > before) {
@@ -259,16 +219,11 @@ final class TransferStreams implements HistoryCopies {
                 : QueueCatalog.EMPTY;
     }
 
-    /** Replaces the second stream of a queue. Returns false if there are too few servers. */
-    private boolean restoreEntries(RoomId room, HistorySource.Messages source, int replicas) {
+    /** Replaces the second stream of a queue. */
+    private void restoreEntries(RoomId room, HistorySource.Messages source, int replicas) {
         streams.delete(StreamNames.ofQueue(room), patience);
-        for (int count = replicas; count > replicas / 2; count--) {
-            if (streams.createQueue(room, count, patience) == HistoryStreams.Creation.EXISTS) {
-                QueueRestore.write(source, queue(room));
-                return true;
-            }
-        }
-        return false;
+        Creation.withMajorityOf(replicas, count -> streams.createQueue(room, count, patience));
+        QueueRestore.write(source, queue(room));
     }
 
     @Override
@@ -287,29 +242,25 @@ final class TransferStreams implements HistoryCopies {
      */
     @Override
     public boolean restore(SnapshotHistory history, HistorySource.Messages all, int replicas) {
-        if (history.isQueue()
-                && !explaining(failureOf(history.room()), () -> restoreEntries(history.room(), all, replicas))) {
-            throw unavailable(failureOf(history.room()), TOO_FEW_SERVERS);
-        }
+        return copying(history.room(), () -> {
+            if (history.isQueue()) {
+                restoreEntries(history.room(), all, replicas);
+            }
+            return restoreMessages(history, all, replicas) == Creation.RESTORED;
+        });
+    }
+
+    private Creation restoreMessages(SnapshotHistory history, HistorySource.Messages all, int replicas) {
         HistorySource.Messages messages = () -> nextRestorable(all);
         Optional<SnapshotMessage> head = messages.next();
         long first = head.map(SnapshotMessage::position).orElse(history.last() + 1);
-        HistorySubjects subjects = explaining(failureOf(history.room()), () -> streams.newSubjects(patience));
-        for (int count = replicas; count > replicas / 2; count--) {
-            StreamRestore restore = new StreamRestore(
-                    account.connection(),
-                    history.isQueue()
-                            ? JetStreamHistory.logConfiguration(
-                                    subjects, history.room(), history.policy(), first, count)
-                            : JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count),
-                    patience);
-            StreamRestore.Outcome outcome =
-                    explaining(failureOf(history.room()), () -> restore.run(history, head, messages));
-            if (outcome != StreamRestore.Outcome.TOO_FEW_SERVERS) {
-                return outcome == StreamRestore.Outcome.RESTORED;
-            }
-        }
-        throw unavailable(failureOf(history.room()), TOO_FEW_SERVERS);
+        HistorySubjects subjects = streams.newSubjects(patience);
+        return Creation.withMajorityOf(replicas, count -> {
+            StreamConfiguration stream = history.isQueue()
+                    ? JetStreamHistory.logConfiguration(subjects, history.room(), history.policy(), first, count)
+                    : JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count);
+            return new StreamRestore(account.connection(), stream, patience).run(history, head, messages);
+        });
     }
 
     static Optional<SnapshotMessage> nextRestorable(HistorySource.Messages messages) {
@@ -320,24 +271,15 @@ final class TransferStreams implements HistoryCopies {
         return next;
     }
 
-    private long deadline() {
-        return System.nanoTime() + patience.toNanos();
+    private Deadline deadline() {
+        return Deadline.in(patience, System::nanoTime);
     }
 
-    private static void pause(long deadline, RoomId room, String problem) {
-        pause(deadline, failureOf(room), problem);
-    }
-
-    private static void pause(long deadline, String failure, String problem) {
-        if (System.nanoTime() - deadline >= 0) {
-            throw unavailable(failure, problem);
-        }
-        try {
-            Thread.sleep(PAUSE_MILLIS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw unavailable(failure, "interrupted");
-        }
+    private static void pause(Deadline deadline, RoomId room, String problem) {
+        copying(room, () -> {
+            StreamRetry.pause(deadline, problem);
+            return room;
+        });
     }
 
     /** Runs work on the history of a room, and names the room if it fails. */
@@ -348,7 +290,7 @@ final class TransferStreams implements HistoryCopies {
     private static <T> T explaining(String failure, Supplier<T> request) {
         try {
             return request.get();
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             throw unavailable(failure, String.valueOf(e.getMessage()));
         }
     }
@@ -360,6 +302,6 @@ final class TransferStreams implements HistoryCopies {
     private static StoreUnavailableException unavailable(String failure, String reason) {
         return new StoreUnavailableException(
                 failure + ": " + reason + ". To do: check that the nodes run and have disk space, and try again",
-                new HistoryUnavailableException(reason));
+                new StreamUnavailableException(reason));
     }
 }

@@ -18,11 +18,11 @@ import io.unibus.embeddednats.StoreSize;
 import io.unibus.node.TestNode;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.history.queue.TestQueue;
-import io.unibus.node.history.stream.HistorySubjects;
-import io.unibus.node.history.stream.JetStreamHistory;
 import io.unibus.node.history.stream.QueueStream;
-import io.unibus.node.history.stream.QueueStream.Freshness;
 import io.unibus.node.history.stream.StreamNames;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.JetStreamClient;
+import io.unibus.node.jetstream.KeyedStream;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.protocol.JsonWriter;
@@ -69,7 +69,7 @@ final class FileStorageIT {
     private static TestNode node;
     private static HistoryAccount account;
     private static Store store;
-    private static FileStorage storage;
+    private static FileStreams storage;
     private static Rooms rooms;
 
     private FileSweep sweep;
@@ -91,7 +91,7 @@ final class FileStorageIT {
                         "10s"));
         account = TestQueue.logIn(node, directory);
         store = NodeStore.open(directory, TestQueue.LIMIT);
-        storage = new FileStorage(account, System::nanoTime, TestQueue.LIMIT);
+        storage = new FileStreams(account, System::nanoTime, TestQueue.LIMIT);
         rooms = new Rooms(node.client(ALICE), ALICE);
         TestFiles none = new TestFiles(
                 node.client(ALICE),
@@ -138,8 +138,11 @@ final class FileStorageIT {
 
     private static List<String> storedChunks() {
         List<String> keys = new ArrayList<>();
-        var unused = new JetStreamHistory(account, () -> HistorySubjects.DIRECT, System::nanoTime)
-                .keyed(StreamNames.FILE_CHUNKS, () -> TestQueue.LIMIT)
+        var unused = new KeyedStream(
+                        new JetStreamClient(account, System::nanoTime),
+                        StreamNames.FILE_CHUNKS,
+                        "_FILE_CHUNKS.",
+                        () -> TestQueue.LIMIT)
                 .list(">", Freshness.CONFIRMED, keys::add);
         return keys;
     }

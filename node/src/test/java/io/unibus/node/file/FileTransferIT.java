@@ -10,7 +10,7 @@ import io.unibus.node.TestNode;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.history.queue.TestQueue;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
@@ -92,7 +92,7 @@ final class FileTransferIT {
 
     private void loseChunks(TestNode source, FileKey key) {
         try (HistoryAccount account = TestQueue.logIn(source, directory.resolve("source"))) {
-            FileStorage storage = new FileStorage(account, System::nanoTime, TestQueue.LIMIT);
+            FileStreams storage = new FileStreams(account, System::nanoTime, TestQueue.LIMIT);
             storage.purgeChunks(storage.find(key, Freshness.CONFIRMED).orElseThrow());
         }
     }

@@ -1,10 +1,11 @@
 package io.unibus.node.history;
 
 import io.unibus.node.history.stream.HistoryRange;
-import io.unibus.node.history.stream.HistoryRecord;
 import io.unibus.node.history.stream.HistoryStreams;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.jetstream.Creation;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
@@ -24,7 +25,7 @@ import java.util.function.Supplier;
 /** Streams in memory, for tests with lagging replicas and missing servers. Thread-safe. */
 final class FakeHistoryStreams implements HistoryStreams {
     private final Map<String, Integer> replicas = new ConcurrentHashMap<>();
-    private final List<HistoryRecord> records = new CopyOnWriteArrayList<>();
+    private final List<StreamRecord> records = new CopyOnWriteArrayList<>();
     private final List<Integer> asked = new CopyOnWriteArrayList<>();
 
     /** The streams that have the subjects of 0.1. */
@@ -61,7 +62,7 @@ final class FakeHistoryStreams implements HistoryStreams {
     }
 
     void store(byte[] data) {
-        records.add(new HistoryRecord(records.size() + 1L, Instant.EPOCH, Optional.empty(), data));
+        records.add(new StreamRecord(records.size() + 1L, Instant.EPOCH, Optional.empty(), data));
     }
 
     /** Returns the numbers of replicas that the attempts to create streams have asked for. */
@@ -74,7 +75,7 @@ final class FakeHistoryStreams implements HistoryStreams {
         requireAnswer();
         asked.add(count);
         if (tooLarge.contains(BusSubjects.historyStream(room))) {
-            throw new HistoryUnavailableException("insufficient storage resources available");
+            throw new StreamUnavailableException("insufficient storage resources available");
         }
         if (count > servers) {
             return Creation.TOO_FEW_SERVERS;
@@ -99,7 +100,7 @@ final class FakeHistoryStreams implements HistoryStreams {
     public void makeOneWay(RoomId room, Duration limit) {
         requireAnswer();
         if (tooLarge.contains(BusSubjects.historyStream(room))) {
-            throw new HistoryUnavailableException("insufficient storage resources available");
+            throw new StreamUnavailableException("insufficient storage resources available");
         }
         direct.remove(BusSubjects.historyStream(room));
     }
@@ -135,7 +136,7 @@ final class FakeHistoryStreams implements HistoryStreams {
     }
 
     @Override
-    public List<HistoryRecord> batch(RoomId room, long from, int count, long bytes, Duration limit) {
+    public List<StreamRecord> batch(RoomId room, long from, int count, long bytes, Duration limit) {
         beforeBatch.run();
         requireAnswer();
         int last = records.size() - behind;
@@ -151,14 +152,14 @@ final class FakeHistoryStreams implements HistoryStreams {
     public OptionalLong nextStored(RoomId room, long from, Duration limit) {
         requireAnswer();
         return records.stream()
-                .mapToLong(HistoryRecord::sequence)
+                .mapToLong(StreamRecord::sequence)
                 .filter(sequence -> sequence >= Math.max(from, first) && !lost.contains(sequence))
                 .findFirst();
     }
 
     private void requireAnswer() {
         if (silent) {
-            throw new HistoryUnavailableException("no server answers");
+            throw new StreamUnavailableException("no server answers");
         }
     }
 

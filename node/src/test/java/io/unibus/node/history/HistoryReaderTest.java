@@ -3,11 +3,11 @@ package io.unibus.node.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.unibus.node.history.stream.HistoryPage;
 import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistoryReader;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.history.stream.RecordVisibility.Verdict;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -22,11 +22,11 @@ final class HistoryReaderTest {
     private final AtomicLong nanos = new AtomicLong();
     private final HistoryReader reader = new HistoryReader(streams, nanos::get, Duration.ofSeconds(1));
 
-    private HistoryPage read(long after, int count) {
+    private RecordPage read(long after, int count) {
         return reader.read(ROOM, after, count, record -> Verdict.SHOWN);
     }
 
-    private static String texts(HistoryPage page) {
+    private static String texts(RecordPage page) {
         return page.records().stream()
                 .map(record -> new String(record.data(), StandardCharsets.UTF_8))
                 .reduce("", String::concat);
@@ -35,7 +35,7 @@ final class HistoryReaderTest {
     @Test
     void pagesFollowEachOther() {
         streams.store("a", "b", "c", "d", "e");
-        HistoryPage page = read(0, 2);
+        RecordPage page = read(0, 2);
         assertThat(texts(page)).isEqualTo("ab");
         assertThat(page.range()).isEqualTo(new HistoryRange(1, 5));
         assertThat(page.through()).isEqualTo(2);
@@ -62,7 +62,7 @@ final class HistoryReaderTest {
         };
         assertThat(texts(read(0, 10))).as("what is there").isEqualTo("a");
         assertThat(read(0, 10).through()).isEqualTo(1);
-        assertThatThrownBy(() -> read(1, 10)).isInstanceOf(HistoryUnavailableException.class);
+        assertThatThrownBy(() -> read(1, 10)).isInstanceOf(StreamUnavailableException.class);
     }
 
     @Test
@@ -72,7 +72,7 @@ final class HistoryReaderTest {
         assertThat(texts(read(0, 10))).isEqualTo("cd");
         streams.first = 1;
         streams.beforeBatch = () -> streams.first = 4;
-        HistoryPage page = read(0, 10);
+        RecordPage page = read(0, 10);
         assertThat(texts(page)).isEqualTo("d");
         assertThat(page.range()).isEqualTo(new HistoryRange(4, 4));
     }
@@ -82,7 +82,7 @@ final class HistoryReaderTest {
     void lostMessagesDoNotEndAHistory() {
         streams.store("a", "b", "c", "d", "e");
         streams.lost = Set.of(2L, 3L, 5L);
-        HistoryPage page = read(0, 10);
+        RecordPage page = read(0, 10);
         assertThat(texts(page)).isEqualTo("ad");
         assertThat(page.through()).isEqualTo(5);
         assertThat(texts(read(1, 10))).isEqualTo("d");
@@ -91,7 +91,7 @@ final class HistoryReaderTest {
     @Test
     void withheldRecordsDoNotEndAPage() {
         streams.store("a", "b", "c");
-        HistoryPage page = reader.read(ROOM, 0, 1, record -> record.sequence() < 3 ? Verdict.WITHHELD : Verdict.SHOWN);
+        RecordPage page = reader.read(ROOM, 0, 1, record -> record.sequence() < 3 ? Verdict.WITHHELD : Verdict.SHOWN);
         assertThat(texts(page)).isEqualTo("c");
         page = reader.read(ROOM, 0, 10, record -> Verdict.WITHHELD);
         assertThat(page.records()).isEmpty();
@@ -115,6 +115,6 @@ final class HistoryReaderTest {
     @Test
     void silentLeaderIsNoEmptyHistory() {
         streams.silent = true;
-        assertThatThrownBy(() -> read(0, 10)).isInstanceOf(HistoryUnavailableException.class);
+        assertThatThrownBy(() -> read(0, 10)).isInstanceOf(StreamUnavailableException.class);
     }
 }

@@ -1,6 +1,7 @@
 package io.unibus.node.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
@@ -16,7 +17,10 @@ import io.unibus.node.history.shared.ShardStreams;
 import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.JetStreamHistory;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.JetStreamClient;
+import io.unibus.node.jetstream.KeyedStream;
+import io.unibus.node.jetstream.StreamStatus;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.kv.Deadline;
 import java.net.InetAddress;
@@ -51,6 +55,7 @@ final class StaleAnswersIT {
 
     private final JetStreamHistory streams =
             new JetStreamHistory(() -> connection, () -> HistorySubjects.DIRECT, System::nanoTime);
+    private final JetStreamClient client = new JetStreamClient(() -> connection, System::nanoTime);
     private Dispatcher replicas;
 
     @BeforeAll
@@ -107,6 +112,7 @@ final class StaleAnswersIT {
         assertThat(new ShardStreams(() -> connection, System::nanoTime)
                         .lastSequence(0, Deadline.in(LIMIT, System::nanoTime)))
                 .isEqualTo(7);
+        assertThatThrownBy(() -> client.probeStatus("ANY", LIMIT)).hasMessage("it has no leader");
     }
 
     @Test
@@ -116,9 +122,35 @@ final class StaleAnswersIT {
         replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(LEADER, last.incrementAndGet())));
         List<String> keys = new ArrayList<>();
 
-        assertThat(streams.keyed("CHUNKS", () -> LIMIT).list(">", Freshness.CONFIRMED, keys::add))
+        assertThat(new KeyedStream(client, "CHUNKS", "_CHUNKS.", () -> LIMIT).list(">", Freshness.CONFIRMED, keys::add))
                 .isEqualTo(7);
         assertThat(keys).containsExactly("7");
+    }
+
+    @Test
+    void valueOfAStreamThatIsNotOpenYetIsNotTakenForAbsent() {
+        AtomicInteger asked = new AtomicInteger();
+        replicas.subscribe(
+                "$JS.API.STREAM.MSG.GET.*",
+                request -> answer(
+                        request,
+                        asked.incrementAndGet() == 1
+                                ? "{'error':{'err_code':10059}}"
+                                : "{'message':{'seq':1,'data':'Bw=='}}"));
+
+        assertThat(new KeyedStream(client, "CHUNKS", "_CHUNKS.", () -> LIMIT)
+                        .find("a")
+                        .orElseThrow())
+                .containsExactly(7);
+    }
+
+    @Test
+    void onlyReplicasThatAreOnlineCountAsBehind() {
+        String cluster =
+                "{'leader':'a','replicas':[{'name':'b','lag':4},{'name':'c','offline':true},{'name':'d','current':true}]}";
+        replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(cluster, 7)));
+
+        assertThat(client.status("ANY", LIMIT).behind()).containsExactly(new StreamStatus.Lag("b", 4));
     }
 
     private static String info(String cluster, int last) {

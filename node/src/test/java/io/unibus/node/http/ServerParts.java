@@ -22,7 +22,7 @@ import io.unibus.node.control.InvitationControl;
 import io.unibus.node.control.InvitationRedeemer;
 import io.unibus.node.file.FileCluster;
 import io.unibus.node.file.FileIndex;
-import io.unibus.node.file.FileStorage;
+import io.unibus.node.file.FileStreams;
 import io.unibus.node.file.NodeFiles;
 import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.HistoryCensus;
@@ -126,7 +126,7 @@ public final class ServerParts {
                 () -> RecordGate.standalone(RecordKind.KNOWN));
         NodeTls tls = new NodeTls(config, clock);
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
-        FileStorage fileStorage = new FileStorage(bus.child()::historyConnection, System::nanoTime, config.opTimeout());
+        FileStreams fileStorage = new FileStreams(bus.child()::historyConnection, System::nanoTime, config.opTimeout());
         NodeFiles files = new NodeFiles(
                 store,
                 fileStorage,

@@ -1,6 +1,6 @@
 package io.unibus.node.history.queue;
 
-import io.unibus.node.history.stream.HistoryRecord;
+import io.unibus.node.jetstream.StreamRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  *
  * @param through the last position that it covers; a frame up to there that it lacks is gone
  */
-public record FramePage(List<HistoryRecord> frames, long through) {
+public record FramePage(List<StreamRecord> frames, long through) {
     /** The most positions in one request. */
     public static final int MOST_POSITIONS = 128;
 
@@ -30,7 +30,7 @@ public record FramePage(List<HistoryRecord> frames, long through) {
 
     /** Returns the first of the positions that it covers without having the frame. */
     public Optional<Long> firstGone(List<Long> positions) {
-        Set<Long> present = frames.stream().map(HistoryRecord::sequence).collect(Collectors.toSet());
+        Set<Long> present = frames.stream().map(StreamRecord::sequence).collect(Collectors.toSet());
         return positions.stream()
                 .filter(position -> position <= through && !present.contains(position))
                 .findFirst();

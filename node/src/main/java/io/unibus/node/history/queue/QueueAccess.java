@@ -1,13 +1,13 @@
 package io.unibus.node.history.queue;
 
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueCatalog.Checkpoint;
 import io.unibus.node.history.stream.QueueCatalog.Upload;
 import io.unibus.node.history.stream.QueueKeys;
 import io.unibus.node.history.stream.QueueStream;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.digest.Sha256Digest;
@@ -31,7 +31,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * The storage of a queue, for one request of a member. Each method throws {@link HistoryUnavailableException} when the
+ * The storage of a queue, for one request of a member. Each method throws {@link StreamUnavailableException} when the
  * servers do not answer in time.
  */
 public final class QueueAccess {
@@ -81,7 +81,7 @@ public final class QueueAccess {
     /** Refuses a queue whose import is not complete. */
     private void requireLog(QueueCatalog catalog) {
         if (stream.log().range().last() < catalog.newest()) {
-            throw new HistoryUnavailableException("the log of a queue ends before its newest checkpoint");
+            throw new StreamUnavailableException("the log of a queue ends before its newest checkpoint");
         }
     }
 
@@ -211,7 +211,7 @@ public final class QueueAccess {
         return frames.logged(List.of(head.position())).frames().stream()
                 .filter(frame ->
                         HexFormat.of().formatHex(Sha256Digest.of(frame.data())).equals(head.frameDigest()))
-                .map(HistoryRecord::time)
+                .map(StreamRecord::time)
                 .findFirst()
                 .or(() -> stream.catalog().at(head.position()).stream() // the frame of the base is purged
                         .filter(rival -> rival.frameDigest().equals(head.frameDigest()))

@@ -1,14 +1,14 @@
 package io.unibus.node.history.queue;
 
-import io.unibus.node.history.stream.HistoryPage;
 import io.unibus.node.history.stream.HistoryReader;
-import io.unibus.node.history.stream.HistoryRecord;
 import io.unibus.node.history.stream.HistoryStreams;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueKeys;
 import io.unibus.node.history.stream.QueueStream;
-import io.unibus.node.history.stream.QueueStream.Freshness;
+import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.history.stream.RecordVisibility;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.kv.Deadline;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class QueueFrames {
     /** Reads frames from wherever they are, until it has a page of them or the time is over. */
     public FramePage read(List<Long> positions, Deadline deadline) {
         long base = stream.read(Freshness.ANY).catalog().base();
-        List<HistoryRecord> frames = new ArrayList<>();
+        List<StreamRecord> frames = new ArrayList<>();
         long bytes = 0;
         for (List<Long> rest = positions; ; ) {
             boolean isKept = rest.get(0) <= base;
@@ -71,19 +71,19 @@ public final class QueueFrames {
     /** Reads frames from the second stream. */
     public FramePage kept(List<Long> positions) {
         List<String> keys = positions.stream().map(QueueKeys::frame).toList();
-        Optional<Map<String, HistoryRecord>> found = stream.get(keys, Freshness.ANY)
+        Optional<Map<String, StreamRecord>> found = stream.get(keys, Freshness.ANY)
                 .flatMap(values ->
                         values.size() == keys.size() ? Optional.of(values) : stream.get(keys, Freshness.CONFIRMED));
         if (found.isEmpty()) {
             return kept(positions.subList(0, Math.max(1, positions.size() / 4)));
         }
-        List<HistoryRecord> frames = found.get().entrySet().stream()
-                .map(value -> new HistoryRecord(
+        List<StreamRecord> frames = found.get().entrySet().stream()
+                .map(value -> new StreamRecord(
                         QueueKeys.positionOf(value.getKey()),
                         value.getValue().time(),
                         Optional.empty(),
                         value.getValue().data()))
-                .sorted(Comparator.comparingLong(HistoryRecord::sequence))
+                .sorted(Comparator.comparingLong(StreamRecord::sequence))
                 .toList();
         return new FramePage(frames, positions.get(positions.size() - 1));
     }
@@ -95,8 +95,8 @@ public final class QueueFrames {
         for (long position : positions) {
             last = position - last <= NEAR ? position : last;
         }
-        List<HistoryRecord> frames = new ArrayList<>();
-        for (HistoryRecord record :
+        List<StreamRecord> frames = new ArrayList<>();
+        for (StreamRecord record :
                 logs.batch(room, first, (int) (last - first + 1), QueueStream.PAGE_BYTES, QUICK_LIMIT)) {
             if (frames.size() < positions.size() && record.sequence() == positions.get(frames.size())) {
                 frames.add(record);
@@ -106,9 +106,9 @@ public final class QueueFrames {
     }
 
     private FramePage askLeader(long position) {
-        HistoryPage page = reader.read(room, position - 1, 1, record -> RecordVisibility.Verdict.SHOWN);
+        RecordPage page = reader.read(room, position - 1, 1, record -> RecordVisibility.Verdict.SHOWN);
         if (page.through() < position) { // a new leader may not have applied it yet
-            throw new HistoryUnavailableException("the log of room " + room + " has not reached position " + position);
+            throw new StreamUnavailableException("the log of room " + room + " has not reached position " + position);
         }
         return new FramePage(
                 page.records().stream()

@@ -1,7 +1,7 @@
 package io.unibus.node.history.queue;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
@@ -92,7 +92,7 @@ final class QueueKeeper implements AutoCloseable {
             if (Objects.requireNonNullElse(failures.remove(id), 0) >= FAILURES_TO_WARN) {
                 log.info("queue {} can be trimmed again", id);
             }
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             if (failures.merge(id, 1, Integer::sum) == FAILURES_TO_WARN) {
                 log.warn("queue {} cannot be trimmed now, trying again: {}", id, e.getMessage());
             } else {

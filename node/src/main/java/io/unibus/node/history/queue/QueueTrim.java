@@ -1,13 +1,13 @@
 package io.unibus.node.history.queue;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueCatalog.Checkpoint;
 import io.unibus.node.history.stream.QueueKeys;
 import io.unibus.node.history.stream.QueueStream;
-import io.unibus.node.history.stream.QueueStream.Freshness;
 import io.unibus.node.history.stream.QueueStream.LogState;
 import io.unibus.node.history.stream.QueueStream.Versioned;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import java.time.Duration;
@@ -210,8 +210,7 @@ final class QueueTrim {
         stream.freeParts(catalog);
         freeFrames();
         if (!isWithinSpace(catalog)) {
-            throw new HistoryUnavailableException(
-                    "its newest checkpoint pins more frames than the queue's size allows");
+            throw new StreamUnavailableException("its newest checkpoint pins more frames than the queue's size allows");
         }
     }
 

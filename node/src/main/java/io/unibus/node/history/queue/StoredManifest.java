@@ -1,8 +1,8 @@
 package io.unibus.node.history.queue;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.internal.queue.ManifestHead;
 import java.util.HashSet;
@@ -22,7 +22,7 @@ public record StoredManifest(QueueCatalog.Checkpoint checkpoint, QueueStream str
                 .toList();
     }
 
-    /** @throws HistoryUnavailableException when it is not whole; what was passed on is worthless then */
+    /** @throws StreamUnavailableException when it is not whole; what was passed on is worthless then */
     public void read(LongConsumer pins, Consumer<String> files) {
         try {
             ManifestHead head =
@@ -31,7 +31,7 @@ public record StoredManifest(QueueCatalog.Checkpoint checkpoint, QueueStream str
                 throw new MalformedException("checkpoint", "the manifest has another digest");
             }
         } catch (MalformedException e) {
-            throw new HistoryUnavailableException("the checkpoint at position " + checkpoint.position()
+            throw new StreamUnavailableException("the checkpoint at position " + checkpoint.position()
                     + " was dropped or is damaged: " + e.getMessage());
         }
     }

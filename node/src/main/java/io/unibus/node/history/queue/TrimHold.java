@@ -1,8 +1,8 @@
 package io.unibus.node.history.queue;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -50,7 +50,7 @@ public final class TrimHold implements AutoCloseable {
     private void change(UnaryOperator<QueueCatalog> change) {
         try {
             var unused = stream.update(change);
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             log.debug("the hold on a queue was not changed: {}", e.getMessage());
         }
     }

@@ -2,8 +2,8 @@ package io.unibus.node.history.shared;
 
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import java.nio.ByteBuffer;
@@ -27,12 +27,12 @@ record ShardRecord(RecordMark mark, boolean hasReceipt, PeerMessage message) {
         return new ShardRecord(mark, false, PeerMessage.NONE);
     }
 
-    /** @throws HistoryUnavailableException when the bytes have another form */
+    /** @throws StreamUnavailableException when the bytes have another form */
     static ShardRecord parse(long sequence, byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         int headers = bytes.length < FIXED_BYTES ? -1 : in.getInt(FIXED_BYTES - Integer.BYTES);
         if (headers < 0 || headers > bytes.length - FIXED_BYTES || in.get() != VERSION) {
-            throw new HistoryUnavailableException(
+            throw new StreamUnavailableException(
                     "record " + sequence + " of a shared stream is damaged, or of a newer release");
         }
         byte flags = in.get();
@@ -52,7 +52,7 @@ record ShardRecord(RecordMark mark, boolean hasReceipt, PeerMessage message) {
                         Arrays.copyOfRange(bytes, FIXED_BYTES + headers, bytes.length)));
     }
 
-    /** Parses a record that a shard has republished, or sent for a direct get. */
+    /** Parses a record that a shard has republished. */
     static ShardRecord parse(Message stored) {
         Headers headers = Objects.requireNonNull(stored.getHeaders());
         return parse(Long.parseLong(Objects.requireNonNull(headers.getLast("Nats-Sequence"))), stored.getData());
@@ -74,11 +74,11 @@ record ShardRecord(RecordMark mark, boolean hasReceipt, PeerMessage message) {
                 .array();
     }
 
-    HistoryRecord toHistoryRecord() {
-        return new HistoryRecord(
+    StreamRecord toHistoryRecord() {
+        return new StreamRecord(
                 mark.position(),
                 Instant.ofEpochMilli(mark.time()),
-                HistoryRecord.idIn(message.headers()),
+                StreamRecord.idIn(message.headers()),
                 message.data());
     }
 

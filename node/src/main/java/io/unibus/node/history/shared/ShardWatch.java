@@ -1,6 +1,6 @@
 package io.unibus.node.history.shared;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.store.kv.Deadline;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -145,7 +145,7 @@ final class ShardWatch {
         Deadline deadline = Deadline.in(limit, nanoTime);
         ShardStreams.ShardState state = streams.state(number, deadline);
         if (deadline.hasPassed()) {
-            throw new HistoryUnavailableException("the answer of the shared stream is too old to tell the time");
+            throw new StreamUnavailableException("the answer of the shared stream is too old to tell the time");
         }
         shard.polled(state, added);
     }
@@ -172,7 +172,7 @@ final class ShardWatch {
                 streams.numbers(Deadline.in(LIMIT, nanoTime)).forEach(this::changed);
                 pollsUntilListing = IDLE_POLLS;
             }
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             pollsUntilListing = 0;
         }
         shards.forEach((number, shard) -> {
@@ -180,7 +180,7 @@ final class ShardWatch {
                 if (shard.beginPoll()) {
                     ask(number, LIMIT);
                 }
-            } catch (HistoryUnavailableException e) {
+            } catch (StreamUnavailableException e) {
                 shard.changed();
             }
         });

@@ -2,9 +2,7 @@ package io.unibus.node.history.shared;
 
 import io.nats.client.Message;
 import io.nats.client.impl.Headers;
-import io.nats.client.support.JsonParser;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.node.jetstream.WriteAnswer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,29 +39,17 @@ final class ShardWrite {
 
     /** @param sequence that of the last record, if they were stored */
     record Answer(Verdict verdict, long sequence, String reason) {
-        private static final int WRONG_LAST_SEQUENCE = 10071;
-        private static final int SUBJECT_IN_FLIGHT = 10164;
-        private static final int DUPLICATE_IN_BATCH = 10201;
-
         static Answer of(Message reply) {
-            if (reply.isStatusMessage()) {
-                return new Answer(Verdict.UNHEARD, 0, "the shared stream is missing or has no leader");
-            }
-            JsonValue json = JsonParser.parseUnchecked(reply.getData());
-            JsonValue error = JsonValueUtils.readObject(json, "error");
-            long sequence = JsonValueUtils.readLong(json, "seq", 0);
-            int code = JsonValueUtils.readInteger(error, "err_code", 0);
-            Verdict verdict;
-            if (code == DUPLICATE_IN_BATCH || (code == 0 && JsonValueUtils.readBoolean(json, "duplicate"))) {
-                verdict = Verdict.DUPLICATE;
-            } else if (code == 0 && sequence > 0) {
-                verdict = Verdict.STORED;
-            } else if (code == SUBJECT_IN_FLIGHT) {
-                verdict = Verdict.BUSY;
-            } else {
-                verdict = code == WRONG_LAST_SEQUENCE ? Verdict.OUTDATED : Verdict.REFUSED;
-            }
-            return new Answer(verdict, sequence, JsonValueUtils.readString(error, "description", ""));
+            WriteAnswer answer = WriteAnswer.of(reply);
+            Verdict verdict = switch (answer.code()) {
+                case SUCCESS -> Verdict.STORED;
+                case DUPLICATE -> Verdict.DUPLICATE;
+                case WRONG_LAST_SEQUENCE -> Verdict.OUTDATED;
+                case UNHEARD -> Verdict.UNHEARD;
+                case SUBJECT_IN_FLIGHT -> Verdict.BUSY;
+                default -> Verdict.REFUSED;
+            };
+            return new Answer(verdict, answer.sequence(), answer.problem());
         }
     }
 

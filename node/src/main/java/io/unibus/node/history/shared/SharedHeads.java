@@ -2,8 +2,8 @@ package io.unibus.node.history.shared;
 
 import io.unibus.node.history.stream.HistoryMissingException;
 import io.unibus.node.history.stream.HistoryRange;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
@@ -96,7 +96,7 @@ final class SharedHeads implements AutoCloseable {
             HistorySequencer.Loading outcome = HistorySequencer.Loading.FAILED;
             try {
                 outcome = load(room);
-            } catch (HistoryUnavailableException | StoreException e) {
+            } catch (StreamUnavailableException | StoreException e) {
                 log.debug("the end of the history of room {} is unknown: {}", room, e.getMessage());
             } finally {
                 done.accept(outcome);

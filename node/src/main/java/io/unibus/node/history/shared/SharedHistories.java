@@ -2,7 +2,7 @@ package io.unibus.node.history.shared;
 
 import io.unibus.node.history.stream.HistoryMessages;
 import io.unibus.node.history.stream.HistoryMissingException;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.ChangeListener;
@@ -112,7 +112,7 @@ public final class SharedHistories implements AutoCloseable {
     public void created(SharedRoom room, Duration limit) {
         try {
             heads.created(room, Deadline.in(limit, nanoTime));
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             log.info("the history of room {} could not be created yet: {}", room.id(), e.getMessage());
         }
     }

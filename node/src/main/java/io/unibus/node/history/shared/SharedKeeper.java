@@ -1,7 +1,7 @@
 package io.unibus.node.history.shared;
 
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.host.DaemonWorker;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.RoomState;
@@ -145,7 +145,7 @@ final class SharedKeeper implements AutoCloseable {
             if (isIncomplete) {
                 workers.after(ORPHAN_MILLIS, () -> watch.missed(shard));
             }
-        } catch (HistoryUnavailableException | StoreException e) {
+        } catch (StreamUnavailableException | StoreException e) {
             log.debug("the rooms of shared stream {} cannot be listed now: {}", shard, e.getMessage());
             watch.missed(shard);
         }
@@ -171,7 +171,7 @@ final class SharedKeeper implements AutoCloseable {
                 watch.changed(room.shard());
             }
             return true;
-        } catch (HistoryUnavailableException | StoreException e) {
+        } catch (StreamUnavailableException | StoreException e) {
             log.debug("the history of room {} cannot be purged now: {}", room.id(), e.getMessage());
             index.changedInStore(room.id());
             return false;
@@ -212,7 +212,7 @@ final class SharedKeeper implements AutoCloseable {
             ShardWrite marker = new ShardWrite(room, head);
             marker.addMarker(head.position());
             head = streams.append(marker, deadline)
-                    .orElseThrow(() -> new HistoryUnavailableException("it has a new message"));
+                    .orElseThrow(() -> new StreamUnavailableException("it has a new message"));
         }
         RecordMark kept = extent.live().orElse(head);
         if (kept.totalBefore() > extent.oldest().totalBefore()) {

@@ -3,8 +3,8 @@ package io.unibus.node.history.shared;
 import io.unibus.node.history.stream.HistoryMessages;
 import io.unibus.node.history.stream.HistoryMissingException;
 import io.unibus.node.history.stream.HistoryRange;
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.store.kv.Deadline;
 import java.time.Duration;
@@ -20,7 +20,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads shared histories within their limits. Each method throws {@link HistoryUnavailableException} after its deadline. Thread-safe. */
+/** Reads shared histories within their limits. Each method throws {@link StreamUnavailableException} after its deadline. Thread-safe. */
 public final class SharedReader {
     /** Limits the sequences that one request spans. The shard stores nothing while it loads their blocks of 8 MB. */
     private static final int MOST_SPANNED = 4_096;
@@ -103,7 +103,7 @@ public final class SharedReader {
             extent = extent(room, policy, Deadline.in(limit, nanoTime))
                     .orElseThrow(() -> new HistoryMissingException(room.id()));
             if (extent.head().isUnfinished()) {
-                throw new HistoryUnavailableException("the history of room " + room.id() + " is being imported");
+                throw new StreamUnavailableException("the history of room " + room.id() + " is being imported");
             }
             return extent.range();
         }
@@ -123,15 +123,15 @@ public final class SharedReader {
         }
 
         @Override
-        public List<HistoryRecord> batch(long from, int count, long bytes, Duration limit) {
+        public List<StreamRecord> batch(long from, int count, long bytes, Duration limit) {
             if (wasTurnedAway) {
-                throw new HistoryUnavailableException("other thinly spread histories are being read"); // ends the page
+                throw new StreamUnavailableException("other thinly spread histories are being read"); // ends the page
             }
             Deadline deadline = Deadline.in(limit, nanoTime);
-            List<HistoryRecord> records = new ArrayList<>();
+            List<StreamRecord> records = new ArrayList<>();
             try {
                 find(from, deadline).ifPresent(first -> readPolitely(first, count, bytes, records, deadline));
-            } catch (HistoryUnavailableException e) {
+            } catch (StreamUnavailableException e) {
                 countAtOnce = 1; // the caller asks again while it has time
             }
             return records;
@@ -139,7 +139,7 @@ public final class SharedReader {
 
         /** Reads only one record of a thinly spread history while others read such histories. */
         private void readPolitely(
-                RecordMark first, int count, long bytes, List<HistoryRecord> records, Deadline deadline) {
+                RecordMark first, int count, long bytes, List<StreamRecord> records, Deadline deadline) {
             RecordMark head = Objects.requireNonNull(extent).head();
             long left = Math.max(1, head.position() - first.position() + 1);
             long mostAtOnce = Math.max(1, MOST_SPANNED / Math.max(1, (head.sequence() - first.sequence()) / left));
@@ -154,7 +154,7 @@ public final class SharedReader {
         }
 
         private void read(
-                long first, long count, long mostAtOnce, long bytes, List<HistoryRecord> records, Deadline deadline) {
+                long first, long count, long mostAtOnce, long bytes, List<StreamRecord> records, Deadline deadline) {
             long sequence = first;
             for (long bytesLeft = bytes; records.size() < count && bytesLeft > 0; ) {
                 int asked = (int) Math.min(Math.min(countAtOnce, mostAtOnce), count - records.size());

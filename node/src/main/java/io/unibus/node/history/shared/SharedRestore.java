@@ -1,7 +1,7 @@
 package io.unibus.node.history.shared;
 
 import io.nats.client.impl.Headers;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.SnapshotMessage;
@@ -30,7 +30,7 @@ public final class SharedRestore {
      * Writes the messages, after which the history goes on behind a position.
      *
      * @return false if the room has other records
-     * @throws HistoryUnavailableException when the servers do not take them
+     * @throws StreamUnavailableException when the servers do not take them
      */
     public boolean run(HistorySource.Messages messages, long last) {
         Optional<SnapshotMessage> next = messages.next();

@@ -1,11 +1,13 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The stored messages of one room, in its own stream or in a shared one. Each method throws {@link HistoryUnavailableException}
+ * The stored messages of one room, in its own stream or in a shared one. Each method throws {@link StreamUnavailableException}
  * without an answer within its limit.
  */
 public interface HistoryMessages {
@@ -21,5 +23,5 @@ public interface HistoryMessages {
      * @param count the most messages
      * @param bytes the size after which no further message is added
      */
-    List<HistoryRecord> batch(long from, int count, long bytes, Duration limit);
+    List<StreamRecord> batch(long from, int count, long bytes, Duration limit);
 }

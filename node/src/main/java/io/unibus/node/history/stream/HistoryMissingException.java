@@ -1,12 +1,13 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 
 /**
  * Thrown when a room has no stream. Such a history is not empty: its positions are unknown until a node has created the stream. A
  * sender that took it for empty would afterwards conclude that its message may have expired.
  */
-public final class HistoryMissingException extends HistoryUnavailableException {
+public final class HistoryMissingException extends StreamUnavailableException {
     private static final long serialVersionUID = 1L;
 
     public HistoryMissingException(RoomId room) {

@@ -1,5 +1,6 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.StreamStatus;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -11,6 +12,10 @@ import java.time.temporal.ChronoUnit;
  */
 public record HistoryRange(long first, long last) {
     public static final HistoryRange EMPTY = new HistoryRange(1, 0);
+
+    public static HistoryRange of(StreamStatus stream) {
+        return new HistoryRange(stream.first(), stream.last());
+    }
 
     /**
      * Returns the first position of a history that may replace a lost one, as after a restore: the microseconds since 1970. It is

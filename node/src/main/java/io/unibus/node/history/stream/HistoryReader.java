@@ -1,5 +1,7 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,14 +45,14 @@ public final class HistoryReader {
      * Reads the next page after a sequence.
      *
      * @param count the most records in the page
-     * @throws HistoryUnavailableException when the servers do not return it within the limit
+     * @throws StreamUnavailableException when the servers do not return it within the limit
      */
-    public HistoryPage read(RoomId room, long after, int count, RecordVisibility visibility) {
+    public RecordPage read(RoomId room, long after, int count, RecordVisibility visibility) {
         return read(new OwnMessages(streams, room), after, count, visibility);
     }
 
     /** Reads the next page of a history of either kind. */
-    public HistoryPage read(HistoryMessages messages, long after, int count, RecordVisibility visibility) {
+    public RecordPage read(HistoryMessages messages, long after, int count, RecordVisibility visibility) {
         long deadline = nanoTime.getAsLong() + limit.toNanos();
         HistoryRange range = messages.range(remaining(deadline));
         return new Reading(messages, range, after, count, visibility, deadline).page();
@@ -59,7 +61,7 @@ public final class HistoryReader {
     private Duration remaining(long deadline) {
         long remaining = deadline - nanoTime.getAsLong();
         if (remaining <= 0) {
-            throw new HistoryUnavailableException(
+            throw new StreamUnavailableException(
                     "no replica had caught up with its leader within " + limit.toMillis() + " ms");
         }
         return Duration.ofNanos(remaining);
@@ -71,7 +73,7 @@ public final class HistoryReader {
         private final int count;
         private final RecordVisibility visibility;
         private final long deadline;
-        private final List<HistoryRecord> records = new ArrayList<>();
+        private final List<StreamRecord> records = new ArrayList<>();
         private final long begin;
         private HistoryRange range;
         private long next;
@@ -96,15 +98,15 @@ public final class HistoryReader {
         }
 
         /** Returns the page; a partial one when the servers stop answering after the first records. */
-        HistoryPage page() {
+        RecordPage page() {
             try {
                 fill();
-            } catch (HistoryUnavailableException e) {
+            } catch (StreamUnavailableException e) {
                 if (next == begin) {
                     throw e;
                 }
             }
-            return new HistoryPage(range, next - 1, records);
+            return new RecordPage(range, next - 1, records);
         }
 
         private void fill() {
@@ -133,8 +135,8 @@ public final class HistoryReader {
             return Duration.ofNanos(Math.min(remaining, limit.toNanos() / 3));
         }
 
-        private void addBatch(List<HistoryRecord> batch) {
-            for (HistoryRecord record : batch) {
+        private void addBatch(List<StreamRecord> batch) {
+            for (StreamRecord record : batch) {
                 if (isDone() || record.sequence() != next || !accept(record)) {
                     return;
                 }
@@ -143,7 +145,7 @@ public final class HistoryReader {
             }
         }
 
-        private boolean accept(HistoryRecord record) {
+        private boolean accept(StreamRecord record) {
             boolean fits = records.isEmpty() || bytes + record.data().length <= MOST_BYTES;
             RecordVisibility.Verdict verdict = fits ? visibility.of(record) : RecordVisibility.Verdict.NEXT_PAGE;
             if (verdict == RecordVisibility.Verdict.NEXT_PAGE) {
@@ -182,7 +184,7 @@ public final class HistoryReader {
                 Thread.sleep(Math.min(PAUSE_MILLIS, remaining(deadline).toMillis() + 1));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new HistoryUnavailableException("interrupted");
+                throw new StreamUnavailableException("interrupted");
             }
         }
     }

@@ -1,5 +1,8 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.Creation;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import java.time.Duration;
@@ -11,19 +14,12 @@ import java.util.function.Supplier;
 
 /** The JetStream streams that hold the histories of rooms. Thread-safe. */
 public interface HistoryStreams {
-    /** The outcomes of {@link #create}. */
-    enum Creation {
-        /** The stream exists, whoever created it. */
-        EXISTS,
-        /** The cluster has too few servers for this number of replicas. */
-        TOO_FEW_SERVERS
-    }
 
     /**
      * Creates the stream of a room, unless it exists.
      *
      * @param first the sequence of its first message
-     * @throws HistoryUnavailableException when the outcome is not known within the limit
+     * @throws StreamUnavailableException when the outcome is not known within the limit
      */
     Creation create(RoomId room, HistoryPolicy policy, long first, int replicas, Duration limit);
 
@@ -43,21 +39,21 @@ public interface HistoryStreams {
     /**
      * Changes the number of replicas of a stream, and nothing else.
      *
-     * @throws HistoryUnavailableException when it could not be changed
+     * @throws StreamUnavailableException when it could not be changed
      */
     void replicate(String stream, int replicas, Duration limit);
 
     /**
      * Gives the stream of a room {@link HistorySubjects#ONE_WAY}, and changes nothing else.
      *
-     * @throws HistoryUnavailableException when it could not be changed
+     * @throws StreamUnavailableException when it could not be changed
      */
     void makeOneWay(RoomId room, Duration limit);
 
     /**
      * Returns the names of the streams that have {@link HistorySubjects#DIRECT}.
      *
-     * @throws HistoryUnavailableException when the servers do not answer within the limit
+     * @throws StreamUnavailableException when the servers do not answer within the limit
      */
     Set<String> directNames(Duration limit);
 
@@ -65,28 +61,28 @@ public interface HistoryStreams {
      * Returns whether a stream has {@link HistorySubjects#ONE_WAY}. All nodes could feed those subjects then, which nodes that
      * have restarted while another is absent cannot know otherwise.
      *
-     * @throws HistoryUnavailableException when the servers do not answer within the limit
+     * @throws StreamUnavailableException when the servers do not answer within the limit
      */
     boolean hasOneWay(Duration limit);
 
     /**
      * Deletes a stream with all its messages, if it exists.
      *
-     * @throws HistoryUnavailableException when the outcome is not known within the limit
+     * @throws StreamUnavailableException when the outcome is not known within the limit
      */
     void delete(String stream, Duration limit);
 
     /**
      * Returns the names of all streams.
      *
-     * @throws HistoryUnavailableException when the servers do not answer within the limit
+     * @throws StreamUnavailableException when the servers do not answer within the limit
      */
     Set<String> names(Duration limit);
 
     /**
      * Returns the configured number of replicas of each stream, by its name.
      *
-     * @throws HistoryUnavailableException when the servers do not answer within the limit
+     * @throws StreamUnavailableException when the servers do not answer within the limit
      */
     Map<String, Integer> replicas(Duration limit);
 
@@ -94,7 +90,7 @@ public interface HistoryStreams {
      * Returns the range that the leader of a room's stream reports.
      *
      * @throws HistoryMissingException when there is no stream
-     * @throws HistoryUnavailableException when the leader does not answer within the limit
+     * @throws StreamUnavailableException when the leader does not answer within the limit
      */
     HistoryRange range(RoomId room, Duration limit);
 
@@ -102,7 +98,7 @@ public interface HistoryStreams {
      * Returns the sequence of the first message from a sequence on that the leader of a room's stream has; empty when there is
      * none.
      *
-     * @throws HistoryUnavailableException when the leader does not answer within the limit
+     * @throws StreamUnavailableException when the leader does not answer within the limit
      */
     OptionalLong nextStored(RoomId room, long from, Duration limit);
 
@@ -112,7 +108,7 @@ public interface HistoryStreams {
      *
      * @param count the most messages
      * @param bytes the size after which no further message is added
-     * @throws HistoryUnavailableException when no replica answers within the limit
+     * @throws StreamUnavailableException when no replica answers within the limit
      */
-    List<HistoryRecord> batch(RoomId room, long from, int count, long bytes, Duration limit);
+    List<StreamRecord> batch(RoomId room, long from, int count, long bytes, Duration limit);
 }

@@ -1,10 +1,12 @@
 package io.unibus.node.history.stream;
 
-import io.nats.client.api.StreamConfiguration;
-import io.nats.client.support.JsonValue;
-import io.nats.client.support.JsonValueUtils;
+import io.unibus.node.jetstream.Creation;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.JetStreamClient;
+import io.unibus.node.jetstream.KeyedStream;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamStatus;
 import io.unibus.protocol.BusSubjects;
-import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
 import java.time.Duration;
 import java.util.Collection;
@@ -15,29 +17,27 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The streams of one queue in JetStream. */
-final class JetStreamQueue implements QueueStream {
+public final class JetStreamQueue implements QueueStream {
+    private final JetStreamClient client;
     private final KeyedStream values;
     private final String log;
-    private final String name;
+    private final Supplier<Duration> limit;
 
     /** @param limit returns the time limit for the next operation */
-    JetStreamQueue(StreamRequests requests, RoomId room, Supplier<Duration> limit) {
+    public JetStreamQueue(JetStreamClient client, RoomId room, Supplier<Duration> limit) {
+        this.client = client;
+        this.values = new KeyedStream(client, StreamNames.ofQueue(room), "_Q." + room.value() + ".", limit);
         this.log = BusSubjects.historyStream(room);
-        this.name = StreamNames.ofQueue(room);
-        this.values = new KeyedStream(requests, name, prefixOf(room), limit);
+        this.limit = limit;
     }
 
-    private static String prefixOf(RoomId room) {
-        return "_Q." + room.value() + ".";
-    }
-
-    /** Returns the configuration of the second stream. */
-    static StreamConfiguration configuration(RoomId room, int replicas) {
-        return KeyedStream.configuration(StreamNames.ofQueue(room), prefixOf(room), replicas);
+    /** Creates the second stream, unless it exists. */
+    Creation create(int replicas) {
+        return values.create(replicas);
     }
 
     @Override
-    public Optional<Map<String, HistoryRecord>> get(List<String> keys, Freshness freshness) {
+    public Optional<Map<String, StreamRecord>> get(List<String> keys, Freshness freshness) {
         return values.get(keys, freshness);
     }
 
@@ -63,24 +63,17 @@ final class JetStreamQueue implements QueueStream {
 
     @Override
     public long bytes() {
-        return bytesOf(values.infoOf(name));
+        return values.status().bytes();
     }
 
     @Override
     public LogState log() {
-        JsonValue info = values.infoOf(log);
-        return new LogState(LeaderAnswer.rangeOf(info), bytesOf(info));
+        StreamStatus status = client.status(log, limit.get());
+        return new LogState(HistoryRange.of(status), status.bytes());
     }
 
     @Override
     public void purgeLog(long through) {
-        if (through > 0) { // the server takes the sequence 1 for "all"
-            var unused = values.ask(
-                    "$JS.API.STREAM.PURGE." + log, JsonWriter.object(json -> json.field("seq", through + 1)));
-        }
-    }
-
-    private static long bytesOf(JsonValue info) {
-        return JsonValueUtils.readLong(JsonValueUtils.readObject(info, "state"), "bytes", 0);
+        client.purge(log, through, limit.get());
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.StreamRecord;
 import io.unibus.protocol.RoomId;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ public record OwnMessages(HistoryStreams streams, RoomId room) implements Histor
     }
 
     @Override
-    public List<HistoryRecord> batch(long from, int count, long bytes, Duration limit) {
+    public List<StreamRecord> batch(long from, int count, long bytes, Duration limit) {
         return streams.batch(room, from, count, bytes, limit);
     }
 }

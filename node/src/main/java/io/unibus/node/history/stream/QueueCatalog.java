@@ -1,5 +1,6 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JsonObject;
 import io.unibus.protocol.JsonWriter;
@@ -216,7 +217,7 @@ public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload>
         });
     }
 
-    /** @throws HistoryUnavailableException when the bytes are no catalog */
+    /** @throws StreamUnavailableException when the bytes are no catalog */
     public static QueueCatalog decode(byte[] bytes) {
         try {
             JsonObject json = JsonObject.parse(bytes);
@@ -231,7 +232,7 @@ public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload>
                                     hold -> hold.requiredString("id"),
                                     hold -> new Hold(hold.requiredLong("copied"), hold.requiredInstant("active_at")))));
         } catch (MalformedException e) {
-            throw new HistoryUnavailableException("the list of checkpoints is damaged: " + e.getMessage());
+            throw new StreamUnavailableException("the list of checkpoints is damaged: " + e.getMessage());
         }
     }
 

@@ -9,7 +9,6 @@ import java.util.Optional;
  */
 public final class QueueKeys {
     public static final String CATALOG = "catalog";
-    static final String BARRIER = "barrier";
     public static final String ALL_FRAMES = "f.>";
     public static final String ALL_PARTS = "p.>";
 

@@ -1,5 +1,9 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.KeyedStream;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -11,18 +15,11 @@ import java.util.function.UnaryOperator;
 
 /**
  * The second stream of one queue, which keeps the last value of each of its {@link QueueKeys}, and the operations on its log that
- * no history has. Each method throws {@link HistoryUnavailableException} without an answer in time. Thread-safe.
+ * no history has. Each method throws {@link StreamUnavailableException} without an answer in time. Thread-safe.
  */
 public interface QueueStream {
     /** The size after which a read adds no further value. */
-    long PAGE_BYTES = 2L << 20;
-
-    enum Freshness {
-        /** Any replica answers, which may lag. */
-        ANY,
-        /** The answer includes every write that was acknowledged before the call. */
-        CONFIRMED
-    }
+    long PAGE_BYTES = KeyedStream.PAGE_BYTES;
 
     /** @param revision the sequence of the catalog's message; 0 if there is none */
     record Versioned(QueueCatalog catalog, long revision) {}
@@ -30,7 +27,7 @@ public interface QueueStream {
     record LogState(HistoryRange range, long bytes) {}
 
     /** Returns the values of those keys that have one; empty if several have more than {@link #PAGE_BYTES} together. */
-    Optional<Map<String, HistoryRecord>> get(List<String> keys, Freshness freshness);
+    Optional<Map<String, StreamRecord>> get(List<String> keys, Freshness freshness);
 
     /** Stores values, all at once and in any order. */
     void put(Map<String, byte[]> values);
@@ -52,10 +49,10 @@ public interface QueueStream {
 
     /** Returns a value that never changes; empty only if it is certainly absent. */
     default Optional<byte[]> find(String key) {
-        return find(key, Freshness.ANY).or(() -> find(key, Freshness.CONFIRMED)).map(HistoryRecord::data);
+        return find(key, Freshness.ANY).or(() -> find(key, Freshness.CONFIRMED)).map(StreamRecord::data);
     }
 
-    private Optional<HistoryRecord> find(String key, Freshness freshness) {
+    private Optional<StreamRecord> find(String key, Freshness freshness) {
         return Optional.ofNullable(get(List.of(key), freshness).orElseThrow().get(key));
     }
 
@@ -79,7 +76,7 @@ public interface QueueStream {
                 return next;
             }
         }
-        throw new HistoryUnavailableException("others change the list of checkpoints again and again");
+        throw new StreamUnavailableException("others change the list of checkpoints again and again");
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.StreamRecord;
+
 /** Decides which records of a history a member may read. Used by one thread, for one page. */
 @FunctionalInterface
 public interface RecordVisibility {
@@ -13,5 +15,5 @@ public interface RecordVisibility {
     }
 
     /** Returns the decision about a record. Must be called in the order of their sequences. */
-    Verdict of(HistoryRecord record);
+    Verdict of(StreamRecord record);
 }

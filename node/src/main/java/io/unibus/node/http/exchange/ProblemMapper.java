@@ -1,7 +1,7 @@
 package io.unibus.node.http.exchange;
 
 import io.unibus.node.file.FilesUnavailableException;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.Rejection;
@@ -104,7 +104,7 @@ public final class ProblemMapper {
             log.debug("{} was denied: {}", request, fault.getMessage());
             return quorumUnconfirmed();
         }
-        if (fault instanceof HistoryUnavailableException unavailable) {
+        if (fault instanceof StreamUnavailableException unavailable) {
             log.warn("{} was refused: {}", request, unavailable.getMessage());
             return Problem.of(503, "history-unavailable", HISTORY_UNAVAILABLE);
         }

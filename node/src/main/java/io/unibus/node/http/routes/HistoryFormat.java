@@ -1,10 +1,10 @@
 package io.unibus.node.http.routes;
 
 import io.unibus.node.history.queue.FramePage;
-import io.unibus.node.history.stream.HistoryPage;
-import io.unibus.node.history.stream.HistoryRecord;
+import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.RouteRequest;
+import io.unibus.node.jetstream.StreamRecord;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
 import java.io.ByteArrayOutputStream;
@@ -25,7 +25,7 @@ enum HistoryFormat {
      */
     BINARY("application/vnd.unibus.history") {
         @Override
-        void write(HistoryRecord record, ApiLevel level, ByteArrayOutputStream out) {
+        void write(StreamRecord record, ApiLevel level, ByteArrayOutputStream out) {
             byte[] id = record.id().orElse("").getBytes(StandardCharsets.US_ASCII);
             out.writeBytes(ByteBuffer.allocate(HEADER_BYTES + id.length)
                     .putLong(record.sequence())
@@ -40,7 +40,7 @@ enum HistoryFormat {
     /** One JSON object per line. */
     JSON_LINES("application/x-ndjson") {
         @Override
-        void write(HistoryRecord record, ApiLevel level, ByteArrayOutputStream out) {
+        void write(StreamRecord record, ApiLevel level, ByteArrayOutputStream out) {
             out.writeBytes(JsonWriter.object(level, json -> {
                 json.field("sequence", record.sequence());
                 json.field("time", record.time());
@@ -72,9 +72,9 @@ enum HistoryFormat {
         return accepted.contains(JSON_LINES.mediaType) ? JSON_LINES : BINARY;
     }
 
-    abstract void write(HistoryRecord record, ApiLevel level, ByteArrayOutputStream out);
+    abstract void write(StreamRecord record, ApiLevel level, ByteArrayOutputStream out);
 
-    HttpAnswer answer(HistoryPage page) {
+    HttpAnswer answer(RecordPage page) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put(FIRST, String.valueOf(page.range().first()));
         headers.put(LAST, String.valueOf(page.range().last()));
@@ -90,7 +90,7 @@ enum HistoryFormat {
                 200, mediaType, level -> bytes(page.frames(), level), Map.of(THROUGH, String.valueOf(page.through())));
     }
 
-    private byte[] bytes(List<HistoryRecord> records, ApiLevel level) {
+    private byte[] bytes(List<StreamRecord> records, ApiLevel level) {
         long data = records.stream()
                 .mapToLong(record -> record.data().length + ESTIMATED_OVERHEAD)
                 .sum();

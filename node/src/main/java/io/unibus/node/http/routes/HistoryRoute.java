@@ -3,7 +3,7 @@ package io.unibus.node.http.routes;
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
 import io.unibus.node.history.RoomHistories;
-import io.unibus.node.history.stream.HistoryPage;
+import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemMapper;
@@ -33,12 +33,12 @@ final class HistoryRoute {
             return BUSY.answer();
         }
         try {
-            Outcome<HistoryPage> outcome =
+            Outcome<RecordPage> outcome =
                     control.history(caller, request.room(), request.after(), request.limit(RoomHistories.MOST_RECORDS));
-            if (outcome instanceof Outcome.Done<HistoryPage> done) {
+            if (outcome instanceof Outcome.Done<RecordPage> done) {
                 return HistoryFormat.of(request).answer(done.value()).writtenFor(request.level());
             }
-            return ProblemMapper.of(((Outcome.Refused<HistoryPage>) outcome).rejection())
+            return ProblemMapper.of(((Outcome.Refused<RecordPage>) outcome).rejection())
                     .answer();
         } finally {
             permits.release();

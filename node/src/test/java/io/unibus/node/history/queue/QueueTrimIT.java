@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.Identity;
 import io.unibus.node.history.stream.HistoryReader;
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryUnavailableException;
 import io.unibus.node.history.stream.QueueCatalog;
 import io.unibus.node.history.stream.QueueKeys;
 import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
@@ -106,7 +106,7 @@ final class QueueTrimIT {
     private void assertWhole(QueueStream stream, Long... pins) {
         assertThat(access(stream).frames(List.of(pins)).frames())
                 .allSatisfy(frame -> assertThat(frame.data()).isEqualTo(queue.frame(frame.sequence())))
-                .extracting(HistoryRecord::sequence)
+                .extracting(StreamRecord::sequence)
                 .containsExactly(pins);
         List<StoredCheckpoint> listed = access(queue.stream).checkpoints();
         assertThat(listed.get(0).position()).isGreaterThanOrEqualTo(queue.base());
@@ -155,7 +155,7 @@ final class QueueTrimIT {
     private void trimOrGiveUp(QueueStream stream) {
         try {
             trim(stream, LATER);
-        } catch (HistoryUnavailableException e) {
+        } catch (StreamUnavailableException e) {
             assertThat(e.getMessage()).containsAnyOf("died", "was dropped");
         }
     }
@@ -165,7 +165,7 @@ final class QueueTrimIT {
     void trimThatDiesAnywhereIsCompletedByTheNext() {
         atEveryRequest(
                 () -> {
-                    throw new HistoryUnavailableException("died");
+                    throw new StreamUnavailableException("died");
                 },
                 this::trimOrGiveUp,
                 () -> {

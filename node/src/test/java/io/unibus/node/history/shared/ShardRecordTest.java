@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.impl.Headers;
-import io.unibus.node.history.stream.HistoryUnavailableException;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ final class ShardRecordTest {
     void otherFormsAreRefused() {
         for (String other : List.of("", "02" + STORED.substring(2), STORED.replace("000000002a", "000000022a"))) {
             assertThatThrownBy(() -> ShardRecord.parse(9, HexFormat.of().parseHex(other)))
-                    .isInstanceOf(HistoryUnavailableException.class);
+                    .isInstanceOf(StreamUnavailableException.class);
         }
     }
 

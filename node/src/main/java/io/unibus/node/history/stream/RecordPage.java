@@ -1,5 +1,6 @@
 package io.unibus.node.history.stream;
 
+import io.unibus.node.jetstream.StreamRecord;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,7 +13,7 @@ import java.util.Optional;
  * @param records the records in order, without those that the member cannot decrypt
  * @param sharing empty for a room with its own stream
  */
-public record HistoryPage(HistoryRange range, long through, List<HistoryRecord> records, Optional<Sharing> sharing) {
+public record RecordPage(HistoryRange range, long through, List<StreamRecord> records, Optional<Sharing> sharing) {
     /** The states of a shared history. */
     public enum Sharing {
         OPEN,
@@ -20,11 +21,11 @@ public record HistoryPage(HistoryRange range, long through, List<HistoryRecord> 
         FULL
     }
 
-    public HistoryPage {
+    public RecordPage {
         records = List.copyOf(records);
     }
 
-    public HistoryPage(HistoryRange range, long through, List<HistoryRecord> records) {
+    public RecordPage(HistoryRange range, long through, List<StreamRecord> records) {
         this(range, through, records, Optional.empty());
     }
 }

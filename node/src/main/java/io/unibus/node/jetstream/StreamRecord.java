@@ -1,4 +1,4 @@
-package io.unibus.node.history.stream;
+package io.unibus.node.jetstream;
 
 import io.nats.client.impl.Headers;
 import java.time.Instant;
@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A message in a room's history.
+ * A stored message.
  *
- * @param sequence its sequence in the stream, from 1 on without gaps
+ * @param sequence its sequence in the stream, or its position in a shared history
  * @param time when it was stored, by the clock of the stream's leader
  * @param id the {@code Nats-Msg-Id} that its publisher has set; empty if there is none, or not one of printable ASCII
  * @param data the payload as it was published; not copied
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-public record HistoryRecord(long sequence, Instant time, Optional<String> id, byte[] data) {
+public record StreamRecord(long sequence, Instant time, Optional<String> id, byte[] data) {
     private static final Pattern PRINTABLE = Pattern.compile("[!-~]{1,1024}");
 
     /** Returns the id that a message with these headers has for readers. */

@@ -1,7 +1,5 @@
-package io.unibus.node.history.stream;
+package io.unibus.node.jetstream;
 
-import io.nats.client.Message;
-import io.nats.client.support.JsonParser;
 import io.nats.client.support.JsonValue;
 import io.nats.client.support.JsonValueUtils;
 import java.io.IOException;
@@ -12,7 +10,7 @@ import java.util.List;
  * Asks the leader of a stream for its state. The first answer to {@code STREAM.INFO} may be old: a replica that knows no leader
  * answers too, and so does a leader that was cut off.
  */
-public final class LeaderAnswer {
+final class LeaderAnswer {
     /** Followers answer a heartbeat each second, and elect another leader after four seconds at the earliest. */
     private static final Duration LEASE = Duration.ofMillis(3_500);
 
@@ -23,24 +21,24 @@ public final class LeaderAnswer {
      *
      * @throws IOException when neither arrives in time
      */
-    public static JsonValue ask(StreamReplies replies, String stream, byte[] request)
+    static ApiAnswer ask(StreamReplies replies, String stream, byte[] request)
             throws IOException, InterruptedException {
-        replies.send(0, "$JS.API.STREAM.INFO." + stream, null, request);
-        while (true) {
-            Message reply = replies.next();
-            if (reply.isStatusMessage()) {
-                throw new IOException("JetStream is not running");
-            }
-            JsonValue answer = JsonParser.parse(reply.getData());
-            if (isCurrent(answer)) {
-                return answer;
-            }
+        ApiAnswer answer = askAny(replies, stream, request);
+        while (!isCurrent(answer)) {
+            answer = ApiAnswer.of(replies.next());
         }
+        return answer;
+    }
+
+    /** Returns the first answer, which may be old. */
+    static ApiAnswer askAny(StreamReplies replies, String stream, byte[] request)
+            throws IOException, InterruptedException {
+        return replies.ask("$JS.API.STREAM.INFO." + stream, request);
     }
 
     /** Returns whether an answer is of a server without a cluster, or of a leader that a majority still follows. */
-    public static boolean isCurrent(JsonValue answer) {
-        JsonValue cluster = JsonValueUtils.readValue(answer, "cluster");
+    static boolean isCurrent(ApiAnswer answer) {
+        JsonValue cluster = JsonValueUtils.readValue(answer.json(), "cluster");
         return cluster == null || isOfLeader(cluster);
     }
 
@@ -54,12 +52,5 @@ public final class LeaderAnswer {
         return !leader.isEmpty()
                 && others.stream().noneMatch(other -> leader.equals(JsonValueUtils.readString(other, "name")))
                 && 2 * silent <= others.size();
-    }
-
-    static HistoryRange rangeOf(JsonValue answer) {
-        JsonValue state = JsonValueUtils.readObject(answer, "state");
-        long last = JsonValueUtils.readLong(state, "last_seq", 0);
-        boolean isEmpty = JsonValueUtils.readLong(state, "messages", 0) == 0;
-        return new HistoryRange(isEmpty ? last + 1 : JsonValueUtils.readLong(state, "first_seq", 0), last);
     }
 }

@@ -1,4 +1,4 @@
-package io.unibus.node.history;
+package io.unibus.node.jetstream;
 
 import io.unibus.store.snapshot.SnapshotMessage;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.unibus.node.history.stream;
+package io.unibus.node.jetstream;
 
 import io.nats.client.Connection;
 import io.nats.client.Message;
@@ -6,33 +6,46 @@ import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** An inbox for the replies to several requests that are under way at once. Used by one thread, which closes it. */
-public final class StreamReplies implements AutoCloseable {
+final class StreamReplies implements AutoCloseable {
     private final Connection connection;
     private final String inbox;
     private final Subscription replies;
-    private final Duration limit;
+    private final Supplier<Duration> limit;
 
-    /** @param limit for each reply */
-    public StreamReplies(Connection connection, Duration limit) {
+    /** @param limit returns the time limit for the next reply */
+    StreamReplies(Connection connection, Supplier<Duration> limit) {
         this.connection = connection;
         this.inbox = connection.createInbox();
         this.replies = connection.subscribe(inbox + ".*");
         this.limit = limit;
     }
 
-    public String subjectOf(int request) {
+    private String subjectOf(int request) {
         return inbox + "." + request;
     }
 
-    public void send(int request, String subject, @Nullable Headers headers, byte[] body) {
+    void send(int request, String subject, @Nullable Headers headers, byte[] body) {
         connection.publish(subject, subjectOf(request), headers, body);
     }
 
-    public Message next() throws IOException, InterruptedException {
-        @Nullable Message reply = replies.nextMessage(limit);
+    ApiAnswer ask(String subject, byte[] body) throws IOException, InterruptedException {
+        send(0, subject, null, body);
+        return ApiAnswer.of(next());
+    }
+
+    /** Lets a writer publish by itself, with a reply subject of this inbox. */
+    void sendBy(BiConsumer<Connection, String> writer) {
+        writer.accept(connection, subjectOf(0));
+    }
+
+    Message next() throws IOException, InterruptedException {
+        Duration left = limit.get();
+        @Nullable Message reply = left.isZero() ? null : replies.nextMessage(left); // jnats takes zero for no limit
         if (reply == null) {
             throw new IOException("the stream does not answer");
         }

@@ -1,14 +1,14 @@
 package io.unibus.node.file;
 
-import io.unibus.node.history.stream.HistoryRecord;
-import io.unibus.node.history.stream.HistoryStreams;
-import io.unibus.node.history.stream.HistorySubjects;
-import io.unibus.node.history.stream.HistoryUnavailableException;
-import io.unibus.node.history.stream.JetStreamHistory;
-import io.unibus.node.history.stream.KeyedStream;
+import io.unibus.node.history.stream.JetStreamQueue;
 import io.unibus.node.history.stream.QueueStream;
-import io.unibus.node.history.stream.QueueStream.Freshness;
 import io.unibus.node.history.stream.StreamNames;
+import io.unibus.node.jetstream.Creation;
+import io.unibus.node.jetstream.Freshness;
+import io.unibus.node.jetstream.JetStreamClient;
+import io.unibus.node.jetstream.KeyedStream;
+import io.unibus.node.jetstream.StreamRecord;
+import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.internal.file.ChunkRange;
 import io.unibus.store.Outcome;
@@ -28,8 +28,8 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** The two streams of files. Each method throws {@link HistoryUnavailableException} without an answer in time. Thread-safe. */
-public final class FileStorage {
+/** The two streams of files. Each method throws {@link StreamUnavailableException} without an answer in time. Thread-safe. */
+public final class FileStreams {
     /** A purge stops the writes of its stream, so each takes only 16 MiB. */
     private static final int CHUNKS_IN_SLICE = 64;
 
@@ -38,7 +38,7 @@ public final class FileStorage {
 
     private static final int MOST_ATTEMPTS = 16;
 
-    private final JetStreamHistory streams;
+    private final JetStreamClient client;
     private final RecentRecords recent;
     private final Duration limit;
     private final KeyedStream records;
@@ -49,20 +49,24 @@ public final class FileStorage {
      * @param account leads to the account {@code HISTORY}
      * @param limit for each operation
      */
-    public FileStorage(ConnectionSource account, LongSupplier nanoTime, Duration limit) {
-        this(new JetStreamHistory(account, () -> HistorySubjects.DIRECT, nanoTime), new RecentRecords(nanoTime), limit);
+    public FileStreams(ConnectionSource account, LongSupplier nanoTime, Duration limit) {
+        this(new JetStreamClient(account, nanoTime), new RecentRecords(nanoTime), limit);
     }
 
-    private FileStorage(JetStreamHistory streams, RecentRecords recent, Duration limit) {
+    private FileStreams(JetStreamClient client, RecentRecords recent, Duration limit) {
         this.recent = recent;
-        this.streams = streams;
+        this.client = client;
         this.limit = limit;
-        this.records = streams.keyed(StreamNames.FILE_RECORDS, () -> limit);
-        this.chunks = streams.keyed(StreamNames.FILE_CHUNKS, () -> limit);
+        this.records = keyed(client, StreamNames.FILE_RECORDS, limit);
+        this.chunks = keyed(client, StreamNames.FILE_CHUNKS, limit);
     }
 
-    FileStorage withLimit(Duration other) {
-        return new FileStorage(streams, recent, other);
+    private static KeyedStream keyed(JetStreamClient client, String name, Duration limit) {
+        return new KeyedStream(client, name, "_" + name + ".", () -> limit);
+    }
+
+    FileStreams withLimit(Duration other) {
+        return new FileStreams(client, recent, other);
     }
 
     KeyedStream records() {
@@ -70,7 +74,7 @@ public final class FileStorage {
     }
 
     QueueStream queue(RoomId room) {
-        return streams.queue(room, () -> limit);
+        return new JetStreamQueue(client, room, () -> limit);
     }
 
     boolean exists() {
@@ -82,22 +86,15 @@ public final class FileStorage {
 
     /** Creates the streams, that of the records last. If servers are missing, they get at least a majority of the replicas. */
     void create(int replicas) {
-        for (String name : StreamNames.OF_FILES) {
-            int count = replicas;
-            while (streams.createKeyed(name, count, limit) != HistoryStreams.Creation.EXISTS) {
-                if (--count <= replicas / 2) {
-                    throw new HistoryUnavailableException(
-                            "too few servers run for a majority of " + replicas + " replicas");
-                }
-            }
-        }
+        Creation.withMajorityOf(replicas, chunks::create);
+        Creation.withMajorityOf(replicas, records::create);
         exists = true;
     }
 
     void raiseReplicas(int wanted) {
         for (String name : StreamNames.OF_FILES) {
-            if (wanted > 1 && streams.keyed(name, () -> limit).replicas() < wanted) {
-                streams.replicate(name, wanted, limit);
+            if (wanted > 1 && client.status(name, limit).replicas() < wanted) {
+                client.update(name, present -> present.replicas(wanted), limit);
             }
         }
     }
@@ -119,7 +116,7 @@ public final class FileStorage {
             return List.of();
         }
         List<String> names = keys.stream().map(FileKey::text).toList();
-        Map<String, HistoryRecord> found = records.get(names, freshness).orElseThrow();
+        Map<String, StreamRecord> found = records.get(names, freshness).orElseThrow();
         return names.stream()
                 .flatMap(name -> Stream.ofNullable(found.get(name)))
                 .map(FileRecord::decode)
@@ -163,19 +160,19 @@ public final class FileStorage {
         }
     }
 
-    private static HistoryUnavailableException contended(FileKey key) {
-        return new HistoryUnavailableException("others change file " + key.id() + " again and again");
+    private static StreamUnavailableException contended(FileKey key) {
+        return new StreamUnavailableException("others change file " + key.id() + " again and again");
     }
 
     /** Stores a chunk once. Returns false if it is stored with other bytes. */
     boolean write(FileRecord file, int chunk, byte[] bytes) {
-        return streams.keyed(StreamNames.FILE_CHUNKS, () -> limit.multipliedBy(WRITE_PATIENCE))
+        return keyed(client, StreamNames.FILE_CHUNKS, limit.multipliedBy(WRITE_PATIENCE))
                         .replace(keyOf(file, chunk), 0, bytes)
                 || Arrays.equals(
                         bytes,
                         read(file, chunk)
                                 .orElseThrow(() ->
-                                        new HistoryUnavailableException("an earlier write of the chunk is under way")));
+                                        new StreamUnavailableException("an earlier write of the chunk is under way")));
     }
 
     Optional<byte[]> read(FileRecord file, int chunk) {
