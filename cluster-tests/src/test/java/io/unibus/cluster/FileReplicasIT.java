@@ -31,6 +31,7 @@ final class FileReplicasIT {
     void uploadGoesOnAfterGrowthAndTheLossOfItsLeader() {
         Cluster cluster = scenario.aCluster()
                 .withNodes(3)
+                .environment("UNIBUS_JAVA_OPTS", Unibus.QUICK_KEEPERS)
                 .with("--bus-auth", "enforce")
                 .with("--replicas", "1")
                 .start()
@@ -80,7 +81,8 @@ final class FileReplicasIT {
                 "the status to name the files",
                 LIMIT,
                 () -> send(reader, "GET", "/status", "").contains("The stored files have a replica that is missing"));
-        assertThat(send(reader, "GET", "/metrics", "")).contains("unibus_file_replicas_current 0");
+        assertThat(send(reader, "GET", "/metrics", ""))
+                .contains("unibus_file_replicas_current 0", "unibus_keeper_success_age_seconds{keeper=\"file\"}");
     }
 
     private Optional<JsonObject> status(ClusterNode node) {

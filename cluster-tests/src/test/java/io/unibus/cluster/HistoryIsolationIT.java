@@ -38,7 +38,11 @@ final class HistoryIsolationIT {
 
     @Test
     void answersReachNoSubjectThatAPeerNames() throws Exception {
-        Cluster cluster = scenario.aCluster().withNodes(3).start().awaitReady();
+        Cluster cluster = scenario.aCluster()
+                .withNodes(3)
+                .environment("UNIBUS_JAVA_OPTS", Unibus.QUICK_KEEPERS)
+                .start()
+                .awaitReady();
         cluster.addAdmin(admin.endpoint());
         Rooms rooms = new Rooms(ControlPlaneClient.of(cluster.node(1).url(), admin), admin);
         RoomId own = rooms.create(Optional.empty(), KEPT).roomId();

@@ -23,6 +23,9 @@ final class Unibus {
      */
     private static final String SHORT_LIVED = "-XX:TieredStopAtLevel=1";
 
+    /** The Java options of a node whose test waits for a pass of a keeper. */
+    static final String QUICK_KEEPERS = SHORT_LIVED + " -Dunibus.keeper.period-millis=500";
+
     Unibus(Path logs) {
         this.logs = logs;
     }

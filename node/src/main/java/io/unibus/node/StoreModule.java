@@ -17,11 +17,13 @@ import io.unibus.node.history.RoomHistories;
 import io.unibus.node.history.shared.SharedBus;
 import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.node.history.shared.SharedSubjects;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.store.Store;
 import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.jetstream.JetStreamStoreOptions;
 import io.unibus.store.kv.ConnectionSource;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -58,6 +60,7 @@ final class StoreModule {
             FileIndex files,
             NodeBus bus,
             @Named(DISK_SHARE) long diskShare,
+            KeeperServices keepers,
             LongSupplier nanoTime,
             InstantSource clock) {
         return RoomHistories.over(
@@ -78,6 +81,7 @@ final class StoreModule {
                                 .orElseGet(() -> RecordGate.standalone(RecordKind.KNOWN)),
                         () -> diskShare - files.usage().bytes()),
                 config.opTimeout(),
+                keepers,
                 nanoTime,
                 clock);
     }
@@ -93,6 +97,7 @@ final class StoreModule {
             NodeBus bus,
             RoomHistories histories,
             @Named(DISK_SHARE) long diskShare,
+            KeeperServices keepers,
             LongSupplier nanoTime,
             InstantSource clock) {
         return new NodeFiles(
@@ -105,7 +110,16 @@ final class StoreModule {
                         .map(keeper -> new FileCluster(keeper::replicas, keeper::isLeading, keeper::recordGate))
                         .orElse(FileCluster.STANDALONE),
                 bus::isMigrating,
+                keepers,
                 clock);
+    }
+
+    /** Returns the services of the keepers. A test that waits for a pass can shorten their period with a system property. */
+    @Provides
+    @Singleton
+    static KeeperServices keepers(LongSupplier nanoTime) {
+        long millis = Long.getLong("unibus.keeper.period-millis", KeeperServices.DEFAULT_PERIOD.toMillis());
+        return new KeeperServices(Duration.ofMillis(millis), nanoTime);
     }
 
     @Provides

@@ -1,13 +1,12 @@
 package io.unibus.node.file;
 
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.node.jetstream.Freshness;
-import io.unibus.node.jetstream.StreamUnavailableException;
+import io.unibus.node.keeper.Chore;
+import io.unibus.node.keeper.KeeperServices;
+import io.unibus.node.keeper.PeriodicService;
 import io.unibus.store.Store;
-import io.unibus.store.errors.StoreException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,24 +16,23 @@ import org.slf4j.LoggerFactory;
  */
 final class FileKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(FileKeeper.class);
-    private static final long PERIOD_MILLIS = 5_000;
+    private static final Chore FILES = new Chore("the stored files", "checked");
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(9);
 
-    /** Fewer failures in a row are usual during an election. */
-    private static final int FAILURES_TO_WARN = 3;
-
-    private final DaemonWorker worker = new DaemonWorker("file-keeper");
-    private final AtomicBoolean isFreeingDue = new AtomicBoolean();
+    private final PeriodicService service;
     private final FileStreams storage;
     private final FileSweep sweep;
     private final FileCluster cluster;
     private final InstantSource clock;
 
-    // Only for the worker.
-    private boolean hasFiles;
-    private int failures;
-
-    FileKeeper(Store store, FileStreams storage, FileIndex index, FileCluster cluster, InstantSource clock) {
+    FileKeeper(
+            Store store,
+            FileStreams storage,
+            FileIndex index,
+            FileCluster cluster,
+            KeeperServices keepers,
+            InstantSource clock) {
+        this.service = keepers.create("file", log);
         this.storage = storage.withLimit(REQUEST_LIMIT);
         this.sweep = new FileSweep(store, this.storage, index);
         this.cluster = cluster;
@@ -42,28 +40,15 @@ final class FileKeeper implements AutoCloseable {
     }
 
     void start() {
-        worker.execute(this::keepRepeatedly);
+        service.repeat(FILES, service.period(), this::keep);
     }
 
     void freeSoon() {
-        if (isFreeingDue.compareAndSet(false, true)) {
-            worker.execute(() -> {
-                isFreeingDue.set(false);
-                attempt(() -> sweep.free(Freshness.CONFIRMED, clock.instant()));
-            });
-        }
-    }
-
-    private void keepRepeatedly() {
-        try {
-            attempt(this::keep);
-        } finally {
-            worker.after(PERIOD_MILLIS, this::keepRepeatedly);
-        }
+        service.wake(FILES, () -> sweep.free(Freshness.CONFIRMED, clock.instant()));
     }
 
     private void keep() {
-        hasFiles = storage.exists();
+        boolean hasFiles = storage.exists();
         if (hasFiles && cluster.leads().getAsBoolean()) {
             sweep.run(clock.instant());
             storage.raiseReplicas(cluster.replicas().getAsInt());
@@ -72,24 +57,8 @@ final class FileKeeper implements AutoCloseable {
         }
     }
 
-    private void attempt(Runnable work) {
-        try {
-            work.run();
-            if (failures >= FAILURES_TO_WARN) {
-                log.info("the stored files can be checked again");
-            }
-            failures = 0;
-        } catch (StreamUnavailableException | StoreException e) {
-            if (hasFiles && ++failures == FAILURES_TO_WARN) {
-                log.warn("the stored files cannot be checked now, trying again: {}", e.getMessage());
-            } else {
-                log.debug("the stored files were not checked: {}", e.getMessage());
-            }
-        }
-    }
-
     @Override
     public void close() {
-        worker.end();
+        service.close();
     }
 }

@@ -2,6 +2,7 @@ package io.unibus.node.file;
 
 import io.unibus.node.config.FileLimits;
 import io.unibus.node.jetstream.StreamUnavailableException;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.protocol.Endpoint;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
@@ -28,13 +29,14 @@ public final class NodeFiles implements AutoCloseable {
             LongSupplier diskBytes,
             FileCluster cluster,
             BooleanSupplier isMigrating,
+            KeeperServices keepers,
             InstantSource clock) {
         this.storage = storage;
         this.index = index;
         this.clock = clock;
         this.isMigrating = isMigrating;
         this.budget = new FileBudget(storage, index, limits, diskBytes, cluster);
-        this.keeper = new FileKeeper(store, storage, index, cluster, clock);
+        this.keeper = new FileKeeper(store, storage, index, cluster, keepers, clock);
     }
 
     public void start() {

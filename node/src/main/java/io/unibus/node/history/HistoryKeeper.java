@@ -4,15 +4,16 @@ import io.unibus.node.history.stream.HistoryRange;
 import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.node.history.stream.StreamNames;
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.node.jetstream.Creation;
 import io.unibus.node.jetstream.StreamUnavailableException;
+import io.unibus.node.keeper.Chore;
+import io.unibus.node.keeper.KeeperServices;
+import io.unibus.node.keeper.PeriodicService;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
-import io.unibus.store.errors.StoreException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,8 +38,8 @@ import org.slf4j.LoggerFactory;
 final class HistoryKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(HistoryKeeper.class);
 
-    private static final long PERIOD_MILLIS = 5_000;
-    private static final long RETRY_MILLIS = 1_000;
+    private static final Chore STREAMS = new Chore("the streams of histories", "checked");
+    private static final Duration RETRY = Duration.ofSeconds(1);
     private static final Duration LIST_LIMIT = Duration.ofSeconds(5);
     private static final Duration CREATION_LIMIT = Duration.ofSeconds(3);
 
@@ -48,10 +49,8 @@ final class HistoryKeeper implements AutoCloseable {
     private final IntSupplier replicas;
     private final BooleanSupplier leads;
     private final Runnable onShards;
-    private final DaemonWorker worker = new DaemonWorker("history-keeper");
-    /** Used by the worker only. */
-    private boolean inTrouble;
-    /** Tells whether streams may exist although no room has a history. Used by the worker only. */
+    private final PeriodicService service;
+    /** Tells whether streams may exist although no room has a history. Only for the service. */
     private boolean mayHaveStreams = true;
 
     /**
@@ -66,7 +65,9 @@ final class HistoryKeeper implements AutoCloseable {
             Supplier<HistorySubjects> subjects,
             IntSupplier replicas,
             BooleanSupplier leads,
-            Runnable onShards) {
+            Runnable onShards,
+            KeeperServices keepers) {
+        this.service = keepers.create("history", log);
         this.onShards = onShards;
         this.store = store;
         this.streams = streams;
@@ -77,7 +78,7 @@ final class HistoryKeeper implements AutoCloseable {
 
     /** Begins to reconcile periodically. */
     void start() {
-        worker.execute(this::reconcileRepeatedly);
+        service.repeat(STREAMS, service.period(), RETRY, this::reconcile);
     }
 
     /** Creates the stream of a new room. If that fails within the limit, it is retried in the background. */
@@ -86,61 +87,41 @@ final class HistoryKeeper implements AutoCloseable {
             create(room, policy, 1, limit);
         } catch (StreamUnavailableException e) {
             log.info("the stream of room {} could not be created yet, trying again: {}", room.roomId(), e.getMessage());
-            worker.execute(this::reconcile);
+            wake();
         }
     }
 
     /** Deletes the streams of deleted rooms, in the background. */
     void deleted() {
-        worker.execute(() -> {
+        wake();
+    }
+
+    private void wake() {
+        service.wake(STREAMS, () -> {
             mayHaveStreams = true;
             reconcile();
         });
     }
 
-    private void reconcileRepeatedly() {
-        try {
-            reconcile();
-        } finally {
-            worker.after(inTrouble ? RETRY_MILLIS : PERIOD_MILLIS, this::reconcileRepeatedly);
-        }
-    }
-
     private void reconcile() {
-        try {
-            List<Room> rooms = store.roomsWithStreams();
-            if (!rooms.isEmpty() || mayHaveStreams || store.hasSharedHistories()) {
-                Set<String> present = streams.names(LIST_LIMIT);
-                boolean hasShards = present.stream()
-                        .anyMatch(name -> StreamNames.shardOf(name).isPresent());
-                if (hasShards) {
-                    onShards.run();
-                }
-                deleteStreamsOfDeletedRooms(present, rooms);
-                List<String> failures = createMissing(present, rooms);
-                failures.addAll(raiseReplicas());
-                failures.addAll(convertSubjects(rooms));
-                if (!failures.isEmpty()) {
-                    throw new StreamUnavailableException(failures.size()
-                            + " streams are not as they should be; the first error: " + failures.get(0));
-                }
-                mayHaveStreams = !rooms.isEmpty() || hasShards;
+        List<Room> rooms = store.roomsWithStreams();
+        if (!rooms.isEmpty() || mayHaveStreams || store.hasSharedHistories()) {
+            Set<String> present = streams.names(LIST_LIMIT);
+            boolean hasShards =
+                    present.stream().anyMatch(name -> StreamNames.shardOf(name).isPresent());
+            if (hasShards) {
+                onShards.run();
             }
-            reportTrouble(false, "");
-        } catch (StreamUnavailableException e) {
-            reportTrouble(true, String.valueOf(e.getMessage()));
-        } catch (StoreException e) { // the store logs it
-            log.debug("the rooms with history cannot be read now: {}", e.getMessage());
+            deleteStreamsOfDeletedRooms(present, rooms);
+            List<String> failures = createMissing(present, rooms);
+            failures.addAll(raiseReplicas());
+            failures.addAll(convertSubjects(rooms));
+            if (!failures.isEmpty()) {
+                throw new StreamUnavailableException(
+                        failures.size() + " streams are not as they should be; the first error: " + failures.get(0));
+            }
+            mayHaveStreams = !rooms.isEmpty() || hasShards;
         }
-    }
-
-    private void reportTrouble(boolean troubled, String reason) {
-        if (troubled && !inTrouble) {
-            log.warn("the streams of histories cannot be checked now, trying again: {}", reason);
-        } else if (!troubled && inTrouble) {
-            log.info("the streams of histories can be checked again");
-        }
-        inTrouble = troubled;
     }
 
     private void deleteStreamsOfDeletedRooms(Set<String> present, List<Room> rooms) {
@@ -236,6 +217,6 @@ final class HistoryKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        worker.end();
+        service.close();
     }
 }

@@ -12,6 +12,7 @@ import io.unibus.node.history.stream.JetStreamHistory;
 import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.history.stream.RecordVisibility;
 import io.unibus.node.jetstream.StreamUnavailableException;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
@@ -61,6 +62,7 @@ public final class RoomHistories implements AutoCloseable {
             SharedBus bus,
             HistorySettings settings,
             Duration opTimeout,
+            KeeperServices keepers,
             LongSupplier nanoTime,
             InstantSource clock) {
         HistoryLimits limits = settings.limits();
@@ -78,13 +80,14 @@ public final class RoomHistories implements AutoCloseable {
                 () -> Math.min(
                         limits.sharedBytes(), Math.max(0, disk.getAsLong() - budget.used()) / SHARED_DISK_FACTOR),
                 users::exhausted,
+                keepers,
                 nanoTime,
                 clock);
         this.placement = new HistoryPlacement(store, budget, users, shared, settings);
         this.keeper = new HistoryKeeper(
-                store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate);
+                store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate, keepers);
         this.reader = new HistoryReader(streams, nanoTime, opTimeout.dividedBy(READING_DIVISOR));
-        this.queues = new RoomQueues(store, streams, settings.leads(), opTimeout, nanoTime, clock);
+        this.queues = new RoomQueues(store, streams, settings.leads(), opTimeout, keepers, nanoTime, clock);
         this.opTimeout = opTimeout;
     }
 
@@ -94,10 +97,11 @@ public final class RoomHistories implements AutoCloseable {
             Store store,
             HistorySettings settings,
             Duration opTimeout,
+            KeeperServices keepers,
             LongSupplier nanoTime,
             InstantSource clock) {
         HistoryStreams streams = new JetStreamHistory(bus.account(), settings::subjects, nanoTime);
-        return new RoomHistories(store, streams, bus, settings, opTimeout, nanoTime, clock);
+        return new RoomHistories(store, streams, bus, settings, opTimeout, keepers, nanoTime, clock);
     }
 
     /** Begins to maintain the streams, and to store the messages of shared rooms. */

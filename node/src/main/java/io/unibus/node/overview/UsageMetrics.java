@@ -7,6 +7,7 @@ import io.unibus.node.bus.peers.LocalPeers;
 import io.unibus.node.health.FileState;
 import io.unibus.node.health.Histories;
 import io.unibus.node.health.HistoryCensus;
+import io.unibus.node.keeper.KeeperServices;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
@@ -20,7 +21,8 @@ public final class UsageMetrics {
         this.census = census;
     }
 
-    public static void register(PrometheusRegistry registry, LocalPeers peers, HistoryCensus census) {
+    public static void register(
+            PrometheusRegistry registry, LocalPeers peers, HistoryCensus census, KeeperServices keepers) {
         GaugeWithCallback.builder()
                 .name("unibus_peers")
                 .help("Peers that are logged in to this node, by way; missing while its nats-server does not answer.")
@@ -30,6 +32,13 @@ public final class UsageMetrics {
                         gauge.call(counts.getOrDefault(way, 0L).doubleValue(), way);
                     }
                 }))
+                .register(registry);
+        GaugeWithCallback.builder()
+                .name("unibus_keeper_success_age_seconds")
+                .help("Time since a keeper of this node ended a pass with none of its work failing.")
+                .labelNames("keeper")
+                .callback(gauge ->
+                        keepers.sinceSuccess().forEach((keeper, age) -> gauge.call((double) age.toSeconds(), keeper)))
                 .register(registry);
         UsageMetrics metrics = new UsageMetrics(registry, census);
         metrics.registerHistories();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.node.control.MemoryStore;
 import io.unibus.node.history.stream.HistorySubjects;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.protocol.CreateRoomRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
@@ -41,8 +42,9 @@ final class HistoryKeeperTest {
     private final AtomicInteger replicas = new AtomicInteger(3);
     private volatile boolean leads = true;
     private volatile HistorySubjects subjects = HistorySubjects.ONE_WAY;
+    private final KeeperServices keepers = new KeeperServices(Duration.ofMillis(10), System::nanoTime);
     private final HistoryKeeper keeper =
-            new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads, () -> {});
+            new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads, () -> {}, keepers);
 
     @AfterEach
     void end() {
@@ -156,7 +158,8 @@ final class HistoryKeeperTest {
     void streamsOfUnknownRoomsStay() throws Exception {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
         FakeHistoryStreams same = streams;
-        HistoryKeeper other = new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {});
+        HistoryKeeper other =
+                new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {}, keepers);
         other.start();
         other.close();
         assertThat(same.replicas(LIMIT)).containsOnlyKeys("ROOM_a");
@@ -166,7 +169,6 @@ final class HistoryKeeperTest {
     void streamOfADeletedRoomIsDeleted() throws Exception {
         keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
         keeper.created(room("b", MEBIBYTE), MEBIBYTE, LIMIT);
-        keeper.start();
         for (String id : List.of("a", "b")) {
             RoomState state = store.findRoom(new RoomId(id)).orElseThrow();
             assertThat(store.deleteRoom(state, Instant.EPOCH)).isTrue();

@@ -5,6 +5,7 @@ import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.node.config.HistoryLimits;
 import io.unibus.node.history.shared.SharedBus;
 import io.unibus.node.history.shared.SharedSubjects;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.store.Store;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -37,6 +38,7 @@ public final class TestHistories {
                         () -> RecordGate.standalone(RecordKind.KNOWN),
                         () -> 1L << 40),
                 Duration.ofSeconds(2),
+                new KeeperServices(KeeperServices.DEFAULT_PERIOD, System::nanoTime),
                 System::nanoTime,
                 InstantSource.system());
     }

@@ -40,6 +40,7 @@ import io.unibus.node.http.routes.OverviewRoutes;
 import io.unibus.node.http.routes.ReadinessCheck;
 import io.unibus.node.http.routes.RecentRoutes;
 import io.unibus.node.http.transport.HttpLimits;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.node.overview.PeerOverview;
 import io.unibus.node.overview.StoreIndex;
 import io.unibus.node.overview.StoreOverview;
@@ -127,6 +128,7 @@ public final class ServerParts {
         NodeTls tls = new NodeTls(config, clock);
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
         FileStreams fileStorage = new FileStreams(bus.child()::historyConnection, System::nanoTime, config.opTimeout());
+        KeeperServices keepers = new KeeperServices(KeeperServices.DEFAULT_PERIOD, System::nanoTime);
         NodeFiles files = new NodeFiles(
                 store,
                 fileStorage,
@@ -135,13 +137,14 @@ public final class ServerParts {
                 () -> Long.MAX_VALUE,
                 FileCluster.STANDALONE,
                 bus::isMigrating,
+                keepers,
                 clock);
         SharedHistories shared = TestHistories.of(store).shared();
         HistoryCensus census =
                 new HistoryCensus(config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), clock);
         ReadinessCheck readiness = new ReadinessCheck(store, bus, System::nanoTime, config);
-        this.metrics =
-                new HttpMetrics(info, bus, Optional.empty(), denials, readiness, census, store, Optional.empty());
+        this.metrics = new HttpMetrics(
+                info, bus, Optional.empty(), denials, readiness, census, keepers, store, Optional.empty());
         StoreIndex index = new StoreIndex(store, System::nanoTime);
         UsageReader usage = new UsageReader(census, bus, shared);
         this.routes = new ApiRoutes(

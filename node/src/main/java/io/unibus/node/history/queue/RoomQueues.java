@@ -3,6 +3,7 @@ package io.unibus.node.history.queue;
 import io.unibus.node.history.stream.HistoryReader;
 import io.unibus.node.history.stream.HistoryStreams;
 import io.unibus.node.history.stream.QueueStream;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.protocol.Room;
 import io.unibus.store.Store;
 import io.unibus.store.kv.Deadline;
@@ -27,13 +28,14 @@ public final class RoomQueues implements AutoCloseable {
             HistoryStreams streams,
             BooleanSupplier leads,
             Duration opTimeout,
+            KeeperServices keepers,
             LongSupplier nanoTime,
             InstantSource clock) {
         this.streams = streams;
         this.opTimeout = opTimeout;
         this.nanoTime = nanoTime;
         this.clock = clock;
-        this.keeper = new QueueKeeper(store, leads, this::trim);
+        this.keeper = new QueueKeeper(store, leads, this::trim, keepers);
     }
 
     public void start() {

@@ -3,6 +3,7 @@ package io.unibus.node.history.shared;
 import io.unibus.node.history.stream.HistoryMessages;
 import io.unibus.node.history.stream.HistoryMissingException;
 import io.unibus.node.jetstream.StreamUnavailableException;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.ChangeListener;
@@ -56,6 +57,7 @@ public final class SharedHistories implements AutoCloseable {
             IntSupplier replicas,
             LongSupplier mostBytes,
             Function<Map<RoomPayer, Long>, Set<RoomPayer>> exhausted,
+            KeeperServices keepers,
             LongSupplier nanoTime,
             InstantSource clock) {
         ShardStreams streams = new ShardStreams(bus.account(), nanoTime);
@@ -66,7 +68,7 @@ public final class SharedHistories implements AutoCloseable {
         this.reader = new SharedReader(streams, nanoTime, watch::awaitMillis);
         this.space = new SharedSpace(index, watch, mostBytes, exhausted);
         this.heads = new SharedHeads(store, streams, index, watch, replicas, nanoTime);
-        this.keeper = new SharedKeeper(store, streams, reader, index, watch, space, nanoTime);
+        this.keeper = new SharedKeeper(store, streams, reader, index, watch, space, keepers, nanoTime);
         this.traffic = new SharedTraffic(bus, index, watch, space, heads, nanoTime);
     }
 

@@ -1,12 +1,13 @@
 package io.unibus.node.history.shared;
 
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.node.jetstream.StreamUnavailableException;
+import io.unibus.node.keeper.Chore;
+import io.unibus.node.keeper.KeeperServices;
+import io.unibus.node.keeper.PeriodicService;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
-import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.Deadline;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,8 +32,8 @@ import org.slf4j.LoggerFactory;
 final class SharedKeeper implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedKeeper.class);
 
-    private static final long VISIT_MILLIS = 100;
-    private static final long POLL_MILLIS = 1_000;
+    private static final Duration VISIT_PAUSE = Duration.ofMillis(100);
+    private static final Duration POLL_PAUSE = Duration.ofSeconds(1);
     private static final long RETRY_MILLIS = 3_000;
 
     /** The delay for a history whose room is not in the store, as during an import. Its creation ends the delay. */
@@ -58,7 +59,7 @@ final class SharedKeeper implements AutoCloseable {
     private final ShardWatch watch;
     private final SharedSpace space;
     private final LongSupplier nanoTime;
-    private final DaemonWorker workers = new DaemonWorker("shared-keeper");
+    private final PeriodicService service;
 
     SharedKeeper(
             Store store,
@@ -67,7 +68,9 @@ final class SharedKeeper implements AutoCloseable {
             SharedIndex index,
             ShardWatch watch,
             SharedSpace space,
+            KeeperServices keepers,
             LongSupplier nanoTime) {
+        this.service = keepers.create("shared", log);
         this.store = store;
         this.streams = streams;
         this.reader = reader;
@@ -78,28 +81,26 @@ final class SharedKeeper implements AutoCloseable {
     }
 
     void start() {
-        workers.setCorePoolSize(3);
-        workers.execute(() -> repeat(POLL_MILLIS, () -> {
+        service.useThreads(3);
+        service.repeat(new Chore("the shared streams", "measured"), POLL_PAUSE, () -> {
             watch.poll();
             space.refresh();
-        }));
-        workers.execute(() -> repeat(VISIT_MILLIS, this::visitDue));
-        workers.execute(() -> repeat(POLL_MILLIS, () -> watch.takeMissed().forEach(this::survey)));
+        });
+        service.repeat(new Chore("the shared histories", "purged"), VISIT_PAUSE, this::visitDue);
+        service.repeat(new Chore("the shared streams", "surveyed"), POLL_PAUSE, this::surveyMissed);
     }
 
-    private void repeat(long millis, Runnable task) {
-        try {
-            task.run();
-        } catch (StoreException e) { // the store logs it
-            log.debug("the shared histories cannot be checked now: {}", e.getMessage());
-        } finally {
-            workers.after(millis, () -> repeat(millis, task));
+    private void surveyMissed() {
+        for (int shard : watch.takeMissed()) {
+            if (!service.attempt(new Chore("the rooms of shared stream " + shard, "listed"), () -> survey(shard))) {
+                watch.missed(shard);
+            }
         }
     }
 
     private void visitDue() {
         Set<Integer> silent = new HashSet<>();
-        while (!workers.isShutdown()) {
+        while (!service.isClosed()) {
             Optional<SharedRoom> due = index.nextDue(watch.cautiousMillis());
             if (due.isEmpty()) {
                 return;
@@ -117,64 +118,60 @@ final class SharedKeeper implements AutoCloseable {
      * expires. They are read in the order of their creation, which is about that of the shard's blocks.
      */
     private void survey(int shard) {
-        try {
-            List<SharedRoom> rooms = streams.rooms(shard, Deadline.in(LIMIT, nanoTime));
-            rooms.removeIf(room -> !store.isDeleted(room.id())
-                    && index.find(room.id())
-                            .filter(known -> known.size().messages() > 0)
-                            .isPresent());
-            Map<SharedRoom, Instant> created = new HashMap<>();
-            rooms.forEach(room -> created.put(
-                    room,
-                    store.findRoom(room.id())
-                            .map(state -> state.room().createdAt())
-                            .orElse(Instant.MAX)));
-            rooms.sort(Comparator.comparing(room -> Objects.requireNonNull(created.get(room))));
-            boolean isIncomplete = false;
-            for (SharedRoom room : rooms) {
-                long begin = nanoTime.getAsLong();
-                if (!visit(room, /* mustRead= */ true)) {
-                    // Both throw unless the fault is this room's alone.
-                    store.confirmWritable();
-                    long unused = streams.lastSequence(shard, Deadline.in(LIMIT, nanoTime));
-                    log.warn("the history of room {} cannot be read, trying again in a minute", room.id());
-                    isIncomplete = true;
-                }
-                LockSupport.parkNanos(SURVEY_REST * (nanoTime.getAsLong() - begin));
+        List<SharedRoom> rooms = streams.rooms(shard, Deadline.in(LIMIT, nanoTime));
+        rooms.removeIf(room -> !store.isDeleted(room.id())
+                && index.find(room.id())
+                        .filter(known -> known.size().messages() > 0)
+                        .isPresent());
+        Map<SharedRoom, Instant> created = new HashMap<>();
+        rooms.forEach(room -> created.put(
+                room,
+                store.findRoom(room.id()).map(state -> state.room().createdAt()).orElse(Instant.MAX)));
+        rooms.sort(Comparator.comparing(room -> Objects.requireNonNull(created.get(room))));
+        boolean isIncomplete = false;
+        for (SharedRoom room : rooms) {
+            long begin = nanoTime.getAsLong();
+            if (!visit(room, /* mustRead= */ true)) {
+                // Both throw unless the fault is this room's alone.
+                store.confirmWritable();
+                long unused = streams.lastSequence(shard, Deadline.in(LIMIT, nanoTime));
+                log.warn("the history of room {} cannot be read, trying again in a minute", room.id());
+                isIncomplete = true;
             }
-            if (isIncomplete) {
-                workers.after(ORPHAN_MILLIS, () -> watch.missed(shard));
-            }
-        } catch (StreamUnavailableException | StoreException e) {
-            log.debug("the rooms of shared stream {} cannot be listed now: {}", shard, e.getMessage());
-            watch.missed(shard);
+            LockSupport.parkNanos(SURVEY_REST * (nanoTime.getAsLong() - begin));
+        }
+        if (isIncomplete) {
+            service.after(ORPHAN_MILLIS, () -> watch.missed(shard));
         }
     }
 
-    /** Returns false if the shard or the store does not answer. A history is deleted only if the store has a tombstone of its room. */
+    /** Returns false if the shard or the store does not answer. */
     private boolean visit(SharedRoom room, boolean mustRead) {
+        boolean isDone = service.attempt(
+                new Chore("the history of room " + room.id(), "purged"), () -> reconcile(room, mustRead));
+        if (!isDone) {
+            index.changedInStore(room.id());
+        }
+        return isDone;
+    }
+
+    /** Trims a history that is due. Deletes it only if the store has a tombstone of its room. */
+    private void reconcile(SharedRoom room, boolean mustRead) {
         Deadline deadline = Deadline.in(LIMIT, nanoTime);
         long now = watch.cautiousMillis();
-        try {
-            Optional<RoomState> found =
-                    store.findRoom(room.id()).filter(state -> state.shard().isPresent());
-            if (found.isPresent() && (index.describe(found.get(), now) || mustRead)) {
-                trim(room, found.get().room().policy().history().orElseThrow(), deadline);
-            } else if (found.isEmpty()) {
-                streams.head(room, deadline).ifPresent(head -> index.stored(room, head));
-                index.postpone(room.id(), now + ORPHAN_MILLIS);
-            }
-            // Last, since the steps above may have overwritten the notice of a deletion.
-            if (store.isDeleted(room.id())) {
-                streams.delete(room, deadline);
-                index.remove(room.id());
-                watch.changed(room.shard());
-            }
-            return true;
-        } catch (StreamUnavailableException | StoreException e) {
-            log.debug("the history of room {} cannot be purged now: {}", room.id(), e.getMessage());
-            index.changedInStore(room.id());
-            return false;
+        Optional<RoomState> found =
+                store.findRoom(room.id()).filter(state -> state.shard().isPresent());
+        if (found.isPresent() && (index.describe(found.get(), now) || mustRead)) {
+            trim(room, found.get().room().policy().history().orElseThrow(), deadline);
+        } else if (found.isEmpty()) {
+            streams.head(room, deadline).ifPresent(head -> index.stored(room, head));
+            index.postpone(room.id(), now + ORPHAN_MILLIS);
+        }
+        // Last, since the steps above may have overwritten the notice of a deletion.
+        if (store.isDeleted(room.id())) {
+            streams.delete(room, deadline);
+            index.remove(room.id());
+            watch.changed(room.shard());
         }
     }
 
@@ -224,6 +221,6 @@ final class SharedKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        workers.end();
+        service.close();
     }
 }

@@ -19,6 +19,7 @@ import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.DenialReason;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.host.NodeInfo;
+import io.unibus.node.keeper.KeeperServices;
 import io.unibus.node.overview.UsageMetrics;
 import io.unibus.store.RecordCounts;
 import io.unibus.store.Store;
@@ -60,6 +61,7 @@ public final class HttpMetrics {
             DenialCounter denials,
             ReadinessCheck readiness,
             HistoryCensus census,
+            KeeperServices keepers,
             Store store,
             Optional<BackupKeeper> backups) {
         this.bus = bus;
@@ -110,7 +112,7 @@ public final class HttpMetrics {
                 "Connections to this node's bus through /bus, logged in or not.",
                 () -> bus.relayed().count());
         watchServer();
-        UsageMetrics.register(registry, bus.roster().local(), census);
+        UsageMetrics.register(registry, bus.roster().local(), census, keepers);
         GaugeWithCallback.builder()
                 .name("unibus_records")
                 .help("Number of users and rooms in the store; missing while it does not answer.")
