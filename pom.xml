@@ -22,6 +22,7 @@
     <module>embedded-nats</module>
     <module>store</module>
     <module>bootstrap</module>
+    <module>streams</module>
     <module>client</module>
     <module>gateway</module>
     <module>mcp</module>
@@ -82,6 +83,11 @@
       <dependency>
         <groupId>io.unibus</groupId>
         <artifactId>unibus-bootstrap</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.unibus</groupId>
+        <artifactId>unibus-streams</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -41,6 +41,10 @@
       <artifactId>unibus-bootstrap</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-streams</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
     </dependency>
@@ -96,7 +100,14 @@
     </dependency>
     <dependency>
       <groupId>io.unibus</groupId>
-      <artifactId>unibus-protocol</artifactId>
+      <artifactId>unibus-store</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-streams</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

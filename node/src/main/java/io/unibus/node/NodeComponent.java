@@ -11,14 +11,14 @@ import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.control.ControlPlane;
-import io.unibus.node.file.NodeFiles;
 import io.unibus.node.health.HistoryCensus;
-import io.unibus.node.history.RoomHistories;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.HttpModule;
 import io.unibus.node.http.HttpServer;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.Store;
+import io.unibus.streams.file.NodeFiles;
+import io.unibus.streams.history.RoomHistories;
 import java.util.Optional;
 import javax.inject.Singleton;
 

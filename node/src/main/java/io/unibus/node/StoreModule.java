@@ -8,21 +8,21 @@ import io.unibus.embeddednats.StoreSize;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.ClusterKeeper;
 import io.unibus.node.config.NodeConfig;
-import io.unibus.node.file.FileCluster;
-import io.unibus.node.file.FileIndex;
-import io.unibus.node.file.FileStreams;
-import io.unibus.node.file.NodeFiles;
-import io.unibus.node.history.HistorySettings;
-import io.unibus.node.history.RoomHistories;
-import io.unibus.node.history.shared.SharedBus;
-import io.unibus.node.history.shared.SharedHistories;
-import io.unibus.node.history.shared.SharedSubjects;
-import io.unibus.node.keeper.KeeperServices;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.store.Store;
 import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.jetstream.JetStreamStoreOptions;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.streams.file.FileCluster;
+import io.unibus.streams.file.FileIndex;
+import io.unibus.streams.file.FileStreams;
+import io.unibus.streams.file.NodeFiles;
+import io.unibus.streams.history.HistorySettings;
+import io.unibus.streams.history.RoomHistories;
+import io.unibus.streams.history.shared.SharedBus;
+import io.unibus.streams.history.shared.SharedHistories;
+import io.unibus.streams.history.shared.SharedSubjects;
+import io.unibus.streams.keeper.KeeperServices;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -120,6 +120,12 @@ final class StoreModule {
     static KeeperServices keepers(LongSupplier nanoTime) {
         long millis = Long.getLong("unibus.keeper.period-millis", KeeperServices.DEFAULT_PERIOD.toMillis());
         return new KeeperServices(Duration.ofMillis(millis), nanoTime);
+    }
+
+    @Provides
+    @Singleton
+    static FileIndex fileIndex(LongSupplier nanoTime) {
+        return new FileIndex(nanoTime);
     }
 
     @Provides

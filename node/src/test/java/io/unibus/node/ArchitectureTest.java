@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 @Tag("thorough")
 class ArchitectureTest {
-    private static final List<Path> SOURCES = List.of(Path.of("src/main/java"), Path.of("../cli/src/main/java"));
+    private static final List<Path> SOURCES =
+            List.of(Path.of("src/main/java"), Path.of("../cli/src/main/java"), Path.of("../streams/src/main/java"));
 
     @SuppressWarnings("NullAway.Init")
     private static JavaClasses unibus;
@@ -130,6 +131,9 @@ class ArchitectureTest {
         allow("io.unibus.bootstrap..", "io.unibus.protocol..", "io.unibus.store..")
                 .because("a cluster comes up before a node serves anything")
                 .check(unibus);
+        allow("io.unibus.streams..", "io.unibus.(protocol|store|bootstrap)..")
+                .because("messages and files are kept without knowing who asks for them")
+                .check(unibus);
     }
 
     @Test
@@ -138,7 +142,7 @@ class ArchitectureTest {
         allow("io.unibus.node.host..", below)
                 .because("the host is the same, whatever the node is configured to do on it")
                 .check(unibus);
-        allow("io.unibus.node.config..", below, "io.unibus.node.host..")
+        allow("io.unibus.node.config..", below, "io.unibus.node.host..", "io.unibus.streams.(history|file)")
                 .because("the options are read before any part of the node exists")
                 .check(unibus);
         allow(
@@ -146,8 +150,8 @@ class ArchitectureTest {
                         below,
                         "io.unibus.node.audit..",
                         "io.unibus.node.config..",
-                        "io.unibus.node.history..",
-                        "io.unibus.node.host..")
+                        "io.unibus.node.host..",
+                        "io.unibus.streams.history..")
                 .because("who may do what does not depend on the door at which it is asked")
                 .check(unibus);
         forbid("io.unibus.node.bus..", "io.unibus.node.http..", "io.unibus.node.cluster..")
@@ -221,7 +225,7 @@ class ArchitectureTest {
     void optionsOfNatsConnectionsAreMadeInOnePlace() {
         noClasses()
                 .that()
-                .resideInAPackage("io.unibus.node..")
+                .resideInAPackage("io.unibus.(node|streams)..")
                 .and()
                 .doNotHaveSimpleName("ConnectionOptions")
                 .should()

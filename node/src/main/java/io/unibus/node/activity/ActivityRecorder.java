@@ -3,8 +3,8 @@ package io.unibus.node.activity;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.control.DenialCounter;
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.store.thread.DaemonWorker;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
 

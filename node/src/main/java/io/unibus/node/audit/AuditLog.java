@@ -1,6 +1,5 @@
 package io.unibus.node.audit;
 
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.ChangeListener;
@@ -9,6 +8,7 @@ import io.unibus.store.ChangeSource;
 import io.unibus.store.Store;
 import io.unibus.store.StoreChange;
 import io.unibus.store.errors.StoreException;
+import io.unibus.store.thread.DaemonWorker;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

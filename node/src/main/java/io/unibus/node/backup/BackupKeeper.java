@@ -1,10 +1,10 @@
 package io.unibus.node.backup;
 
 import io.unibus.node.config.BackupConfig;
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.store.snapshot.ProgressListener;
+import io.unibus.store.thread.DaemonWorker;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;

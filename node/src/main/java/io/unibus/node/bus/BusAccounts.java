@@ -7,9 +7,9 @@ import io.unibus.embeddednats.Secret;
 import io.unibus.embeddednats.ServerConfig;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.login.AuthRequest;
-import io.unibus.node.history.shared.SharedSubjects;
-import io.unibus.node.history.stream.HistorySubjects;
 import io.unibus.protocol.BusSubjects;
+import io.unibus.streams.history.shared.SharedSubjects;
+import io.unibus.streams.history.stream.HistorySubjects;
 import java.util.List;
 import java.util.OptionalInt;
 

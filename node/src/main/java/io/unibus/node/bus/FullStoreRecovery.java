@@ -3,7 +3,7 @@ package io.unibus.node.bus;
 import io.unibus.embeddednats.LogLine;
 import io.unibus.embeddednats.LogListener;
 import io.unibus.embeddednats.ServerTrouble;
-import io.unibus.node.host.DaemonWorker;
+import io.unibus.store.thread.DaemonWorker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

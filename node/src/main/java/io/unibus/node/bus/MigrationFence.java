@@ -5,7 +5,7 @@ import io.nats.client.Message;
 import io.unibus.node.bus.login.LoginGate;
 import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.bus.system.ServerRequests;
-import io.unibus.node.host.DaemonWorker;
+import io.unibus.store.thread.DaemonWorker;
 import io.unibus.store.transfer.MigrationMarker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package io.unibus.node.bus;
 
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.thread.DaemonWorker;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

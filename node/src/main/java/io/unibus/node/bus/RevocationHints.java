@@ -1,6 +1,5 @@
 package io.unibus.node.bus;
 
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MemberRoom;
 import io.unibus.protocol.RoomId;
@@ -9,6 +8,7 @@ import io.unibus.store.ChangePosition;
 import io.unibus.store.Store;
 import io.unibus.store.StoreChange;
 import io.unibus.store.errors.StoreException;
+import io.unibus.store.thread.DaemonWorker;
 import java.util.Collection;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;

@@ -2,6 +2,8 @@ package io.unibus.node.config;
 
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
+import io.unibus.streams.file.FileLimits;
+import io.unibus.streams.history.HistoryLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -6,6 +6,8 @@ import io.unibus.embeddednats.HostPort;
 import io.unibus.node.host.HostNames;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
+import io.unibus.streams.file.FileLimits;
+import io.unibus.streams.history.HistoryLimits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -92,7 +94,9 @@ public final class NodeConfigLoader {
                 historyLimits(),
                 new FileLimits(
                         option(NodeOption.FILE_MAX_BYTES, 10L << 30, ByteSize::parse),
-                        limit(NodeOption.USER_MAX_FILE_BYTES, ByteSize::parse)),
+                        limit(NodeOption.USER_MAX_FILE_BYTES, ByteSize::parse),
+                        NodeOption.FILE_MAX_BYTES.flag(),
+                        NodeOption.USER_MAX_FILE_BYTES.flag()),
                 userLimits(),
                 backup(),
                 debugMode(),

@@ -1,10 +1,10 @@
 package io.unibus.node.health;
 
 import io.unibus.bootstrap.health.ClusterState.ReplicaState;
-import io.unibus.node.file.FileIndex;
-import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
+import io.unibus.streams.file.FileIndex;
+import io.unibus.streams.history.stream.StreamNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

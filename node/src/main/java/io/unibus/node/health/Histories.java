@@ -1,11 +1,11 @@
 package io.unibus.node.health;
 
 import io.unibus.bootstrap.health.ClusterState;
-import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.protocol.RoomId;
+import io.unibus.streams.history.stream.StreamNames;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.unibus.node.health;
 
-import io.unibus.node.history.shared.SharedUsage;
-import io.unibus.node.history.shared.SpaceLevel;
-import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.streams.history.shared.SharedUsage;
+import io.unibus.streams.history.shared.SpaceLevel;
+import io.unibus.streams.history.stream.StreamNames;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -4,9 +4,9 @@ import static io.unibus.node.health.Sentences.byNumber;
 
 import io.unibus.bootstrap.health.ReplicaGroup;
 import io.unibus.bootstrap.health.ReplicaSurvey;
-import io.unibus.node.history.stream.StreamNames;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.records.Bucket;
+import io.unibus.streams.history.stream.StreamNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

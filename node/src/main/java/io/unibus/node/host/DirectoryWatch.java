@@ -2,6 +2,7 @@ package io.unibus.node.host;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
+import io.unibus.store.thread.DaemonWorker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-/** The host of a node: data directory with its lock, host names and worker threads. */
+/** The host of a node: data directory with its lock, and host names. */
 @NullMarked
 package io.unibus.node.host;
 

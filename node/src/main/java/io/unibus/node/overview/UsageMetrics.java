@@ -7,7 +7,7 @@ import io.unibus.node.bus.peers.LocalPeers;
 import io.unibus.node.health.FileState;
 import io.unibus.node.health.Histories;
 import io.unibus.node.health.HistoryCensus;
-import io.unibus.node.keeper.KeeperServices;
+import io.unibus.streams.keeper.KeeperServices;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 

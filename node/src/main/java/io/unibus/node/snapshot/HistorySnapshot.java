@@ -1,15 +1,15 @@
 package io.unibus.node.snapshot;
 
 import io.unibus.cli.program.FatalException;
-import io.unibus.node.file.FileExport;
-import io.unibus.node.file.FileScope;
-import io.unibus.node.history.HistoryExport;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.snapshot.FileSource;
 import io.unibus.store.snapshot.HistorySource;
 import io.unibus.store.snapshot.PlacedPolicy;
 import io.unibus.store.snapshot.SnapshotSource;
+import io.unibus.streams.file.FileExport;
+import io.unibus.streams.file.FileScope;
+import io.unibus.streams.history.transfer.HistoryExport;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -4,7 +4,7 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.cli.trust.PinnedTrust;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.TlsMode;
-import io.unibus.node.host.DaemonWorker;
+import io.unibus.store.thread.DaemonWorker;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.unibus.node.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.node.control.MemoryStore;
+import io.unibus.store.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,8 +10,6 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.cluster.NodeDirectory;
 import io.unibus.node.config.BearerToken;
 import io.unibus.node.config.BusAuth;
-import io.unibus.node.config.FileLimits;
-import io.unibus.node.config.HistoryLimits;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
 import io.unibus.node.config.TlsConfig;
@@ -20,15 +18,9 @@ import io.unibus.node.control.ControlPlane;
 import io.unibus.node.control.DenialCounter;
 import io.unibus.node.control.InvitationControl;
 import io.unibus.node.control.InvitationRedeemer;
-import io.unibus.node.file.FileCluster;
-import io.unibus.node.file.FileIndex;
-import io.unibus.node.file.FileStreams;
-import io.unibus.node.file.NodeFiles;
 import io.unibus.node.health.HealthCheck;
 import io.unibus.node.health.HistoryCensus;
 import io.unibus.node.health.StopCheck;
-import io.unibus.node.history.TestHistories;
-import io.unibus.node.history.shared.SharedHistories;
 import io.unibus.node.host.NodeInfo;
 import io.unibus.node.http.auth.CallerAuthenticator;
 import io.unibus.node.http.bus.BusUpgrade;
@@ -40,13 +32,21 @@ import io.unibus.node.http.routes.OverviewRoutes;
 import io.unibus.node.http.routes.ReadinessCheck;
 import io.unibus.node.http.routes.RecentRoutes;
 import io.unibus.node.http.transport.HttpLimits;
-import io.unibus.node.keeper.KeeperServices;
 import io.unibus.node.overview.PeerOverview;
 import io.unibus.node.overview.StoreIndex;
 import io.unibus.node.overview.StoreOverview;
 import io.unibus.node.overview.UsageReader;
 import io.unibus.node.tls.NodeTls;
 import io.unibus.store.Store;
+import io.unibus.streams.file.FileCluster;
+import io.unibus.streams.file.FileIndex;
+import io.unibus.streams.file.FileLimits;
+import io.unibus.streams.file.FileStreams;
+import io.unibus.streams.file.NodeFiles;
+import io.unibus.streams.history.HistoryLimits;
+import io.unibus.streams.history.TestHistories;
+import io.unibus.streams.history.shared.SharedHistories;
+import io.unibus.streams.keeper.KeeperServices;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -100,7 +100,7 @@ public final class ServerParts {
                 Duration.ofMinutes(2),
                 Duration.ofSeconds(2),
                 new HistoryLimits(10L << 30, 64, 10L << 30),
-                new FileLimits(10L << 30, OptionalLong.empty()),
+                new FileLimits(10L << 30, OptionalLong.empty(), "total", "user"),
                 UserLimits.NONE,
                 Optional.empty(),
                 DebugMode.OFF,

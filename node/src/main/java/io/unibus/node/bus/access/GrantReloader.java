@@ -2,9 +2,9 @@ package io.unibus.node.bus.access;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.node.control.GrantedRoom;
-import io.unibus.node.host.DaemonWorker;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
+import io.unibus.store.thread.DaemonWorker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import io.nats.client.Options;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.bus.keys.BusKeys;
 import io.unibus.node.bus.keys.KeyLogin;
-import io.unibus.node.host.DaemonWorker;
+import io.unibus.store.thread.DaemonWorker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -5,11 +5,6 @@ import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.bus.PeerPause;
-import io.unibus.node.file.FileExport;
-import io.unibus.node.file.FileImport;
-import io.unibus.node.file.FileScope;
-import io.unibus.node.history.HistoryExport;
-import io.unibus.node.history.HistoryImport;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.HistorySnapshot;
@@ -23,6 +18,12 @@ import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.transfer.MessageMigration;
+import io.unibus.streams.file.FileExport;
+import io.unibus.streams.file.FileImport;
+import io.unibus.streams.file.FileScope;
+import io.unibus.streams.history.transfer.HistoryConflictException;
+import io.unibus.streams.history.transfer.HistoryExport;
+import io.unibus.streams.history.transfer.HistoryImport;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -165,14 +166,17 @@ final class BusMigration implements MessageMigration, AutoCloseable {
 
     private MessageReport transferHistories(int rooms, HistorySource histories, boolean isDryRun) {
         int count = histories.histories().size();
-        return isDryRun
-                ? MessageReport.of(
-                        "would be copied", rooms, count, copying().histories().check(histories))
-                : MessageReport.of(
-                        "copied and compared",
-                        rooms,
-                        count,
-                        copying().histories().copy(histories));
+        HistoryImport into = copying().histories();
+        try {
+            return isDryRun
+                    ? MessageReport.of("would be copied", rooms, count, into.check(histories))
+                    : MessageReport.of("copied and compared", rooms, count, into.copy(histories));
+        } catch (HistoryConflictException e) {
+            throw new FatalException(
+                    ExitCode.UNEXPECTED,
+                    e.getMessage() + ". To do: use an empty target, or keep its messages with --no-histories",
+                    e);
+        }
     }
 
     private FileReport transferFiles(FileSource files, boolean isDryRun) {

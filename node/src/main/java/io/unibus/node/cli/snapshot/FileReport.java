@@ -1,7 +1,7 @@
 package io.unibus.node.cli.snapshot;
 
-import io.unibus.node.file.FileScope;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.streams.file.FileScope;
 import java.io.PrintWriter;
 import java.util.Locale;
 

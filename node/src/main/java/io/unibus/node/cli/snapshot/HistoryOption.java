@@ -1,6 +1,6 @@
 package io.unibus.node.cli.snapshot;
 
-import io.unibus.node.file.FileScope;
+import io.unibus.streams.file.FileScope;
 import picocli.CommandLine.Option;
 
 /** The options {@code --no-histories} and {@code --no-files} of the commands that copy a store. */

@@ -2,9 +2,9 @@ package io.unibus.node.cli.snapshot;
 
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.terminal.PrintableText;
-import io.unibus.node.history.HistoryImport;
 import io.unibus.protocol.JsonWriter;
 import io.unibus.store.snapshot.HistoryFailure;
+import io.unibus.streams.history.transfer.HistoryImport;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.unibus.node.cli.snapshot;
 
-import io.unibus.node.history.HistoryImport;
 import io.unibus.node.snapshot.HistorySnapshot;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.snapshot.HistoriesAndFiles;
@@ -13,6 +12,7 @@ import io.unibus.store.snapshot.SnapshotHistory;
 import io.unibus.store.snapshot.SnapshotManifest;
 import io.unibus.store.snapshot.SnapshotSource;
 import io.unibus.store.snapshot.SnapshotSummary;
+import io.unibus.streams.history.transfer.HistoryImport;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,5 @@
 package io.unibus.node.http.exchange;
 
-import io.unibus.node.file.FilesUnavailableException;
-import io.unibus.node.jetstream.StreamUnavailableException;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.Rejection;
@@ -11,6 +9,8 @@ import io.unibus.store.errors.QuorumUnconfirmedException;
 import io.unibus.store.errors.StoreMigratedException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
+import io.unibus.streams.file.FilesUnavailableException;
+import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;

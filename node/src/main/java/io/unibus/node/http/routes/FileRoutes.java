@@ -2,8 +2,6 @@ package io.unibus.node.http.routes;
 
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
-import io.unibus.node.file.FileAccess;
-import io.unibus.node.file.NodeFiles;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemMapper;
@@ -16,6 +14,8 @@ import io.unibus.protocol.internal.file.FileReservation;
 import io.unibus.protocol.internal.file.FileStatus;
 import io.unibus.protocol.internal.file.SealedDescriptor;
 import io.unibus.store.Outcome;
+import io.unibus.streams.file.FileAccess;
+import io.unibus.streams.file.NodeFiles;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 package io.unibus.node.http.routes;
 
-import io.unibus.node.history.queue.FramePage;
-import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.RouteRequest;
-import io.unibus.node.jetstream.StreamRecord;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.JsonWriter;
+import io.unibus.streams.history.queue.FramePage;
+import io.unibus.streams.history.stream.RecordPage;
+import io.unibus.streams.jetstream.StreamRecord;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -2,13 +2,13 @@ package io.unibus.node.http.routes;
 
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
-import io.unibus.node.history.RoomHistories;
-import io.unibus.node.history.stream.RecordPage;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemMapper;
 import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.store.Outcome;
+import io.unibus.streams.history.RoomHistories;
+import io.unibus.streams.history.stream.RecordPage;
 import java.util.concurrent.Semaphore;
 
 /**

@@ -2,8 +2,6 @@ package io.unibus.node.http.routes;
 
 import io.unibus.node.control.AdmittedCaller;
 import io.unibus.node.control.ControlPlane;
-import io.unibus.node.history.queue.FramePage;
-import io.unibus.node.history.queue.QueueAccess;
 import io.unibus.node.http.exchange.HttpAnswer;
 import io.unibus.node.http.exchange.Problem;
 import io.unibus.node.http.exchange.ProblemMapper;
@@ -11,6 +9,8 @@ import io.unibus.node.http.exchange.RouteRequest;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.store.Outcome;
+import io.unibus.streams.history.queue.FramePage;
+import io.unibus.streams.history.queue.QueueAccess;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;

@@ -1,7 +1,7 @@
 package io.unibus.node.http.transport;
 
 import io.undertow.Undertow.ListenerInfo;
-import io.unibus.node.host.DaemonWorker;
+import io.unibus.store.thread.DaemonWorker;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;

@@ -2,9 +2,9 @@ package io.unibus.node.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.node.control.MemoryStore;
 import io.unibus.node.http.ServerParts;
 import io.unibus.node.http.exchange.Route;
+import io.unibus.store.MemoryStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.unibus.node.http.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.node.control.MemoryStore;
 import io.unibus.node.http.ServerParts;
+import io.unibus.store.MemoryStore;
 import io.unibus.store.errors.StoreUnavailableException;
 import java.nio.file.Path;
 import java.time.Duration;

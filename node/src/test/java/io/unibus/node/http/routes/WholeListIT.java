@@ -3,7 +3,6 @@ package io.unibus.node.http.routes;
 import static io.unibus.node.http.Peers.ADMIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.node.control.MemoryStore;
 import io.unibus.node.http.HttpServer;
 import io.unibus.node.http.Peers;
 import io.unibus.node.http.RawConnection;
@@ -20,6 +19,7 @@ import io.unibus.protocol.MemberRole;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.User;
 import io.unibus.protocol.UserRole;
+import io.unibus.store.MemoryStore;
 import io.unibus.store.NewRoom;
 import io.unibus.store.Outcome;
 import io.unibus.store.RoomState;

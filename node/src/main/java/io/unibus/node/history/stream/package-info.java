@@ -1,5 +1,0 @@
-/** The JetStream streams of histories and queues: their names, their configuration, what they hold, and the requests to them. */
-@NullMarked
-package io.unibus.node.history.stream;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.unibus.node.jetstream;
-
-/** The demands on a read. */
-public enum Freshness {
-    /** Any replica answers, which may lag. */
-    ANY,
-    /** The answer includes every write that was acknowledged before the call. */
-    CONFIRMED
-}

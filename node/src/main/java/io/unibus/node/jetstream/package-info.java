@@ -1,8 +1,0 @@
-/**
- * The client of JetStream's API for histories, queues, shards and files. Only this package knows the subjects of that API, its JSON,
- * the numbers of its errors, and whose answer counts. Start at {@link io.unibus.node.jetstream.JetStreamClient}.
- */
-@NullMarked
-package io.unibus.node.jetstream;
-
-import org.jspecify.annotations.NullMarked;

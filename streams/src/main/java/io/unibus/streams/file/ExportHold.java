@@ -1,0 +1,94 @@
+package io.unibus.streams.file;
+
+import io.unibus.store.thread.DaemonWorker;
+import io.unibus.streams.jetstream.Freshness;
+import io.unibus.streams.jetstream.StreamRecord;
+import io.unibus.streams.jetstream.StreamUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the nodes from freeing files while an export runs. It can lapse, and cannot be taken on a full disk, so its owner must check
+ * what it reads. Closed by whoever took it.
+ */
+final class ExportHold implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ExportHold.class);
+    private static final String PREFIX = "hold.";
+    private static final Duration LIFETIME = Duration.ofMinutes(2);
+    private static final long PERIOD_MILLIS = 20_000;
+
+    private final String key = PREFIX + UUID.randomUUID();
+    private final DaemonWorker worker = new DaemonWorker("file-hold");
+    private final FileStreams storage;
+    private final InstantSource clock;
+    private volatile Instant renewedAt;
+    private volatile boolean hadGap;
+    private volatile boolean wasWritten;
+
+    private ExportHold(FileStreams storage, InstantSource clock) {
+        this.storage = storage;
+        this.clock = clock;
+        this.renewedAt = clock.instant();
+    }
+
+    static ExportHold take(FileStreams storage, InstantSource clock) {
+        ExportHold hold = new ExportHold(storage, clock);
+        hold.renewRepeatedly();
+        return hold;
+    }
+
+    /** Returns whether any export runs, and removes the holds of those that have died. */
+    static boolean isTaken(FileStreams storage, Instant now) {
+        List<String> keys = new ArrayList<>();
+        var unused = storage.records().list(PREFIX + "*", Freshness.CONFIRMED, keys::add);
+        for (String key : keys) {
+            for (StreamRecord hold : storage.records()
+                    .get(List.of(key), Freshness.CONFIRMED)
+                    .orElseThrow()
+                    .values()) {
+                if (Duration.between(hold.time(), now).abs().compareTo(LIFETIME) < 0) {
+                    return true;
+                }
+                storage.records().purge(List.of(key), hold.sequence());
+            }
+        }
+        return false;
+    }
+
+    boolean hasLapsed() {
+        return renewedAt.plus(LIFETIME).isBefore(clock.instant()) || hadGap;
+    }
+
+    private void renewRepeatedly() {
+        try {
+            if (storage.exists()) {
+                wasWritten = true;
+                storage.records().put(Map.of(key, new byte[1]));
+            }
+            hadGap = hasLapsed();
+            renewedAt = clock.instant();
+        } catch (StreamUnavailableException e) {
+            log.debug("the hold on the files was not renewed: {}", e.getMessage());
+        }
+        worker.after(PERIOD_MILLIS, this::renewRepeatedly);
+    }
+
+    @Override
+    public void close() {
+        worker.end();
+        try {
+            if (wasWritten) {
+                storage.records().purge(List.of(key), storage.records().list(key, Freshness.ANY, found -> {}));
+            }
+        } catch (StreamUnavailableException e) {
+            log.debug("the hold on the files is left to expire: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.unibus.streams.file;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
+import io.unibus.store.Outcome;
+import io.unibus.store.Rejection;
+import io.unibus.store.RejectionCode;
+import io.unibus.streams.jetstream.Freshness;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Admits new files within the limits. Files that are reserved on several nodes at the same moment can exceed a limit by their own
+ * sizes. Thread-safe.
+ */
+final class FileBudget {
+    private final FileStreams storage;
+    private final FileIndex index;
+    private final FileLimits limits;
+    private final LongSupplier diskBytes;
+    private final FileCluster cluster;
+
+    /** The files whose reservation on this node has begun and not ended. */
+    @GuardedBy("this")
+    private final List<FileRecord> reserving = new ArrayList<>();
+
+    FileBudget(FileStreams storage, FileIndex index, FileLimits limits, LongSupplier diskBytes, FileCluster cluster) {
+        this.storage = storage;
+        this.index = index;
+        this.limits = limits;
+        this.diskBytes = diskBytes;
+        this.cluster = cluster;
+    }
+
+    /** Runs the reservation of a file that has its space already, or fits together with those that began earlier. */
+    Outcome<FileRecord> reserveWithin(FileRecord file, boolean isAdmin, Supplier<Outcome<FileRecord>> reservation) {
+        List<FileRecord> begun;
+        synchronized (this) {
+            reserving.add(file);
+            begun = List.copyOf(reserving);
+        }
+        try {
+            Optional<Rejection> excess = findExcess(file, isAdmin, begun);
+            if (excess.isPresent() && index.forgetPurged(storage)) {
+                excess = findExcess(file, isAdmin, begun);
+            }
+            return excess.or(this::createStreams)
+                    .map(Outcome::<FileRecord>refused)
+                    .orElseGet(reservation);
+        } finally {
+            synchronized (this) {
+                reserving.remove(file);
+            }
+        }
+    }
+
+    private Optional<Rejection> findExcess(FileRecord file, boolean isAdmin, List<FileRecord> begun) {
+        Map<FileKey, FileRecord> all = new HashMap<>();
+        begun.forEach(unstored -> all.put(unstored.key(), unstored));
+        index.read(storage, Freshness.CONFIRMED).stream()
+                .filter(stored -> stored.bytes() > 0)
+                .forEach(stored -> all.put(stored.key(), stored));
+        boolean hasSpace = Optional.ofNullable(all.put(file.key(), file))
+                .filter(known -> known.revision() > 0 && known.isLive(file.since()))
+                .isPresent();
+        return hasSpace ? Optional.empty() : compare(file, isAdmin, all.values());
+    }
+
+    private Optional<Rejection> compare(FileRecord file, boolean isAdmin, Collection<FileRecord> all) {
+        List<FileRecord> live =
+                all.stream().filter(other -> other.isLive(file.since())).toList();
+        long own = sum(live.stream().filter(other -> other.sender().equals(file.sender())));
+        if (!isAdmin && own > limits.userBytes().orElse(Long.MAX_VALUE)) {
+            return Optional.of(new Rejection.OfFile(
+                    RejectionCode.USER_LIMIT,
+                    "The node's " + limits.userName() + " is "
+                            + limits.userBytes().getAsLong() + ", and with this file you would need " + own
+                            + ": delete some of your files, or ask the operator to raise the limit."));
+        }
+        long most = Math.min(limits.totalBytes(), diskBytes.getAsLong());
+        long needed = sum(live.stream());
+        if (needed > most) {
+            String limit = most == limits.totalBytes() ? limits.totalName() : "disk space for files";
+            return Optional.of(new Rejection.OfFile(
+                    RejectionCode.FILES_FULL,
+                    "The node's " + limit + " is " + most + " bytes, of which " + (needed - file.bytes())
+                            + " are taken, and this file needs " + file.bytes()
+                            + ": delete files, or ask the operator for more space."));
+        }
+        if (sum(all.stream()) > most) {
+            var unused = index.forgetPurged(storage);
+            throw new FilesUnavailableException("the space of deleted files is not free yet");
+        }
+        return Optional.empty();
+    }
+
+    private static long sum(Stream<FileRecord> files) {
+        return files.mapToLong(FileRecord::bytes).sum();
+    }
+
+    /** Refuses the first file while a node is behind. An absent node does not stop later ones. */
+    private Optional<Rejection> createStreams() {
+        if (storage.exists()) {
+            return Optional.empty();
+        }
+        RecordGate gate = cluster.gate().get();
+        if (gate.mayWrite(RecordKind.FILES)) {
+            storage.create(cluster.replicas().getAsInt());
+            return Optional.empty();
+        }
+        if (gate.behind().isEmpty()) {
+            throw new FilesUnavailableException("it is not known yet whether all nodes support files");
+        }
+        return Optional.of(new Rejection.NodesOutdated(RecordKind.FILES.name(), gate.behind()));
+    }
+}

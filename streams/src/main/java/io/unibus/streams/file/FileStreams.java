@@ -1,0 +1,215 @@
+package io.unibus.streams.file;
+
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.file.ChunkRange;
+import io.unibus.store.Outcome;
+import io.unibus.store.kv.ConnectionSource;
+import io.unibus.streams.history.stream.JetStreamQueue;
+import io.unibus.streams.history.stream.QueueStream;
+import io.unibus.streams.history.stream.StreamNames;
+import io.unibus.streams.jetstream.Creation;
+import io.unibus.streams.jetstream.Freshness;
+import io.unibus.streams.jetstream.JetStreamClient;
+import io.unibus.streams.jetstream.KeyedStream;
+import io.unibus.streams.jetstream.StreamRecord;
+import io.unibus.streams.jetstream.StreamUnavailableException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** The two streams of files. Each method throws {@link StreamUnavailableException} without an answer in time. Thread-safe. */
+public final class FileStreams {
+    /** A purge stops the writes of its stream, so each takes only 16 MiB. */
+    private static final int CHUNKS_IN_SLICE = 64;
+
+    /** A chunk that is sent again only adds to a congestion, so its write gets more time. */
+    private static final int WRITE_PATIENCE = 3;
+
+    private static final int MOST_ATTEMPTS = 16;
+
+    private final JetStreamClient client;
+    private final RecentRecords recent;
+    private final Duration limit;
+    private final KeyedStream records;
+    private final KeyedStream chunks;
+    private volatile boolean exists;
+
+    /**
+     * @param account leads to the account {@code HISTORY}
+     * @param limit for each operation
+     */
+    public FileStreams(ConnectionSource account, LongSupplier nanoTime, Duration limit) {
+        this(new JetStreamClient(account, nanoTime), new RecentRecords(nanoTime), limit);
+    }
+
+    private FileStreams(JetStreamClient client, RecentRecords recent, Duration limit) {
+        this.recent = recent;
+        this.client = client;
+        this.limit = limit;
+        this.records = keyed(client, StreamNames.FILE_RECORDS, limit);
+        this.chunks = keyed(client, StreamNames.FILE_CHUNKS, limit);
+    }
+
+    private static KeyedStream keyed(JetStreamClient client, String name, Duration limit) {
+        return new KeyedStream(client, name, "_" + name + ".", () -> limit);
+    }
+
+    FileStreams withLimit(Duration other) {
+        return new FileStreams(client, recent, other);
+    }
+
+    KeyedStream records() {
+        return records;
+    }
+
+    QueueStream queue(RoomId room) {
+        return new JetStreamQueue(client, room, () -> limit);
+    }
+
+    boolean exists() {
+        if (!exists && records.exists()) {
+            exists = true;
+        }
+        return exists;
+    }
+
+    /** Creates the streams, that of the records last. If servers are missing, they get at least a majority of the replicas. */
+    void create(int replicas) {
+        Creation.withMajorityOf(replicas, chunks::create);
+        Creation.withMajorityOf(replicas, records::create);
+        exists = true;
+    }
+
+    void raiseReplicas(int wanted) {
+        for (String name : StreamNames.OF_FILES) {
+            if (wanted > 1 && client.status(name, limit).replicas() < wanted) {
+                client.update(name, present -> present.replicas(wanted), limit);
+            }
+        }
+    }
+
+    Optional<FileRecord> find(FileKey key, Freshness freshness) {
+        Optional<FileRecord> found = find(List.of(key), freshness).stream().findFirst();
+        found.ifPresentOrElse(recent::add, () -> recent.forget(key));
+        return found;
+    }
+
+    /** Returns a record that may be a second older than that of any replica. */
+    Optional<FileRecord> findRecent(FileKey key) {
+        return recent.find(key).or(() -> find(key, Freshness.ANY));
+    }
+
+    /** Returns the records of those keys that have one, in the same order. */
+    List<FileRecord> find(List<FileKey> keys, Freshness freshness) {
+        if (keys.isEmpty() || !exists()) {
+            return List.of();
+        }
+        List<String> names = keys.stream().map(FileKey::text).toList();
+        Map<String, StreamRecord> found = records.get(names, freshness).orElseThrow();
+        return names.stream()
+                .flatMap(name -> Stream.ofNullable(found.get(name)))
+                .map(FileRecord::decode)
+                .toList();
+    }
+
+    /** Stores a record unless its file has changed. After {@code false} it may have been stored all the same. */
+    boolean replace(FileRecord file) {
+        try {
+            return records.replace(file.key().text(), file.revision(), file.encode());
+        } finally {
+            recent.forget(file.key());
+        }
+    }
+
+    /** Stores what a decision makes of the present record. The decision may be applied to its own result. */
+    Outcome<FileRecord> update(FileKey key, Function<Optional<FileRecord>, Outcome<FileRecord>> decision) {
+        for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+            Optional<FileRecord> present = find(key, Freshness.CONFIRMED);
+            Outcome<FileRecord> next = decision.apply(present);
+            if (!(next instanceof Outcome.Done<FileRecord> done)
+                    || present.equals(Optional.of(done.value()))
+                    || replace(done.value())) {
+                return next;
+            }
+        }
+        throw contended(key);
+    }
+
+    /** Marks a file as deleted, unless it is already, or its id belongs to a later upload. */
+    void delete(FileRecord file, Instant now) {
+        Optional<FileRecord> present = Optional.of(file);
+        for (int attempt = 0;
+                present.isPresent() && !replace(present.get().in(FileRecord.Phase.DELETED, now));
+                attempt++) {
+            if (attempt == MOST_ATTEMPTS) {
+                throw contended(file.key());
+            }
+            present = find(file.key(), Freshness.CONFIRMED)
+                    .filter(found -> found.upload().equals(file.upload()) && found.isLive(now));
+        }
+    }
+
+    private static StreamUnavailableException contended(FileKey key) {
+        return new StreamUnavailableException("others change file " + key.id() + " again and again");
+    }
+
+    /** Stores a chunk once. Returns false if it is stored with other bytes. */
+    boolean write(FileRecord file, int chunk, byte[] bytes) {
+        return keyed(client, StreamNames.FILE_CHUNKS, limit.multipliedBy(WRITE_PATIENCE))
+                        .replace(keyOf(file, chunk), 0, bytes)
+                || Arrays.equals(
+                        bytes,
+                        read(file, chunk)
+                                .orElseThrow(() ->
+                                        new StreamUnavailableException("an earlier write of the chunk is under way")));
+    }
+
+    Optional<byte[]> read(FileRecord file, int chunk) {
+        return chunks.find(keyOf(file, chunk));
+    }
+
+    /** Returns whether all chunks are stored. Only a lack must be confirmed. */
+    boolean hasAllChunks(FileRecord file) {
+        return missing(file, Freshness.ANY).isEmpty()
+                || missing(file, Freshness.CONFIRMED).isEmpty();
+    }
+
+    List<ChunkRange> missing(FileRecord file, Freshness freshness) {
+        BitSet missing = new BitSet();
+        missing.set(0, file.reservation().chunks());
+        var unused = chunks.list(
+                file.upload() + ".>",
+                freshness,
+                key -> missing.clear(Integer.parseInt(key.substring(key.lastIndexOf('.') + 1))));
+        List<ChunkRange> ranges = new ArrayList<>();
+        for (int first = missing.nextSetBit(0); first >= 0; ) {
+            int end = missing.nextClearBit(first);
+            ranges.add(new ChunkRange(first, end - 1));
+            first = missing.nextSetBit(end);
+        }
+        return ranges;
+    }
+
+    void purgeChunks(FileRecord file) {
+        Set<String> slices =
+                new TreeSet<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+        long through = chunks.list(
+                file.upload() + ".>", Freshness.ANY, key -> slices.add(key.substring(0, key.lastIndexOf('.')) + ".*"));
+        slices.forEach(slice -> chunks.purge(List.of(slice), through));
+    }
+
+    private static String keyOf(FileRecord file, int chunk) {
+        return file.upload() + "." + chunk / CHUNKS_IN_SLICE + "." + chunk;
+    }
+}

@@ -1,0 +1,31 @@
+package io.unibus.streams.history;
+
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
+import io.unibus.streams.history.stream.HistorySubjects;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The facts about a node and its cluster that histories depend on.
+ *
+ * @param userBytes the limit for each user who is no admin
+ * @param replicas the present number of replicas of the store
+ * @param leads whether this node is the one of its cluster that changes existing streams
+ * @param diskBytes the disk space that all histories may take
+ */
+public record HistorySettings(
+        HistoryLimits limits,
+        OptionalLong userBytes,
+        IntSupplier replicas,
+        BooleanSupplier leads,
+        Supplier<RecordGate> gate,
+        LongSupplier diskBytes) {
+    /** Returns the subjects that streams can have now. */
+    HistorySubjects subjects() {
+        return gate.get().mayWrite(RecordKind.ONE_WAY_HISTORIES) ? HistorySubjects.ONE_WAY : HistorySubjects.DIRECT;
+    }
+}

@@ -1,0 +1,213 @@
+package io.unibus.streams.history;
+
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.NewRoom;
+import io.unibus.store.Outcome;
+import io.unibus.store.RoomPayer;
+import io.unibus.store.RoomState;
+import io.unibus.store.Store;
+import io.unibus.streams.history.queue.QueueAccess;
+import io.unibus.streams.history.queue.RoomQueues;
+import io.unibus.streams.history.shared.SharedBus;
+import io.unibus.streams.history.shared.SharedHistories;
+import io.unibus.streams.history.shared.SharedRoom;
+import io.unibus.streams.history.stream.HistoryReader;
+import io.unibus.streams.history.stream.HistoryStreams;
+import io.unibus.streams.history.stream.JetStreamHistory;
+import io.unibus.streams.history.stream.RecordPage;
+import io.unibus.streams.history.stream.RecordVisibility;
+import io.unibus.streams.jetstream.StreamUnavailableException;
+import io.unibus.streams.keeper.KeeperServices;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * Manages the histories of rooms: limits their total size, maintains their streams, and reads them for members.
+ * Thread-safe; started once, closed by whoever started it.
+ */
+public final class RoomHistories implements AutoCloseable {
+    /** The most records in a page. */
+    public static final int MOST_RECORDS = HistoryReader.MOST_RECORDS;
+
+    /**
+     * Divides the operation time-out: a page must be read in half of it, so that the answer is sent before the
+     * permission check is too old.
+     */
+    private static final int READING_DIVISOR = 2;
+
+    /** A shard can take twice its size on the disk, since a block is compacted only when it is half empty. */
+    private static final int SHARED_DISK_FACTOR = 2;
+
+    private final Store store;
+    private final HistoryBudget budget;
+    private final UserHistories users;
+    private final HistoryKeeper keeper;
+    private final SharedHistories shared;
+    private final HistoryPlacement placement;
+    private final HistoryReader reader;
+    private final RoomQueues queues;
+    private final Duration opTimeout;
+
+    RoomHistories(
+            Store store,
+            HistoryStreams streams,
+            SharedBus bus,
+            HistorySettings settings,
+            Duration opTimeout,
+            KeeperServices keepers,
+            LongSupplier nanoTime,
+            InstantSource clock) {
+        HistoryLimits limits = settings.limits();
+        LongSupplier disk = settings.diskBytes();
+        this.store = store;
+        this.budget = new HistoryBudget(
+                store,
+                settings.replicas(),
+                () -> Math.min(limits.ownBytes(), Math.max(0, disk.getAsLong() - sharedDiskBytes())));
+        this.users = new UserHistories(store, budget, settings.userBytes());
+        this.shared = new SharedHistories(
+                store,
+                bus,
+                settings.replicas(),
+                () -> Math.min(
+                        limits.sharedBytes(), Math.max(0, disk.getAsLong() - budget.used()) / SHARED_DISK_FACTOR),
+                users::exhausted,
+                keepers,
+                nanoTime,
+                clock);
+        this.placement = new HistoryPlacement(store, budget, users, shared, settings);
+        this.keeper = new HistoryKeeper(
+                store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate, keepers);
+        this.reader = new HistoryReader(streams, nanoTime, opTimeout.dividedBy(READING_DIVISOR));
+        this.queues = new RoomQueues(store, streams, settings.leads(), opTimeout, keepers, nanoTime, clock);
+        this.opTimeout = opTimeout;
+    }
+
+    /** Creates the histories of a node. Call {@link #start} to begin. */
+    public static RoomHistories over(
+            SharedBus bus,
+            Store store,
+            HistorySettings settings,
+            Duration opTimeout,
+            KeeperServices keepers,
+            LongSupplier nanoTime,
+            InstantSource clock) {
+        HistoryStreams streams = new JetStreamHistory(bus.account(), settings::subjects, nanoTime);
+        return new RoomHistories(store, streams, bus, settings, opTimeout, keepers, nanoTime, clock);
+    }
+
+    /** Begins to maintain the streams, and to store the messages of shared rooms. */
+    public void start() {
+        placement.start();
+        keeper.start();
+        queues.start();
+    }
+
+    public SharedHistories shared() {
+        return shared;
+    }
+
+    /**
+     * Chooses the stream of a new room's history and runs the creation, unless the history does not fit into its budget.
+     *
+     * @throws io.unibus.store.errors.StoreUnavailableException when other creations delay it for the operation time-out
+     */
+    public Outcome<RoomState> createWithinBudget(NewRoom room, Function<NewRoom, Outcome<RoomState>> creation) {
+        return room.room().policy().history().isPresent()
+                ? placement.create(room, opTimeout, creation)
+                : creation.apply(room);
+    }
+
+    /** Returns the disk space that all histories take or have reserved. */
+    public long budgetedBytes() {
+        return budget.used() + sharedDiskBytes();
+    }
+
+    /** Returns how much of its owner's limit a room takes; zero without a history. An empty shared one needs a byte. */
+    public long userBytes(Room room, OptionalInt shard) {
+        return shard.isPresent() ? Math.max(1, shared.sizeOf(room.roomId()).bytes()) : budget.size(room.policy());
+    }
+
+    /** Returns how much of a user's limit its histories take, without the own streams of some rooms. */
+    public long userBytes(RoomPayer payer, Set<RoomId> leftOut) {
+        return users.reserved(payer, leftOut) + shared.bytesOf(payer);
+    }
+
+    /** Returns the disk space that keeps the shards below their first warning, so that no reservation stops their writes. */
+    private long sharedDiskBytes() {
+        return shared.usage().bytes() * SHARED_DISK_FACTOR * 5 / 4;
+    }
+
+    /**
+     * Creates the history of a new room, if its policy has one. If that fails within the operation time-out, it is
+     * retried later.
+     */
+    public void created(RoomState state) {
+        Room room = state.room();
+        SharedRoom.of(state)
+                .ifPresentOrElse(
+                        placed -> shared.created(placed, opTimeout),
+                        () -> room.policy().history().ifPresent(policy -> keeper.created(room, policy, opTimeout)));
+    }
+
+    /** Deletes the stream of a deleted room, in the background. The keeper of shared histories follows the store. */
+    public void deleted(RoomState state) {
+        if (state.room().policy().history().isPresent() && state.shard().isEmpty()) {
+            keeper.deleted();
+        }
+    }
+
+    /**
+     * Reads the next page after a sequence, for a member of a room that has a history.
+     *
+     * @param count the most records, up to {@link #MOST_RECORDS}
+     * @throws StreamUnavailableException when it cannot be read in time
+     */
+    public RecordPage read(RoomState state, Endpoint member, long after, int count) {
+        Room room = state.room();
+        RecordVisibility visibility =
+                room.policy().encrypted() && !room.policy().isQueue()
+                        ? new EpochVisibility(store, room.roomId(), member)
+                        : record -> RecordVisibility.Verdict.SHOWN;
+        Optional<SharedRoom> placed = SharedRoom.of(state);
+        if (placed.isEmpty()) {
+            return reader.read(room.roomId(), after, count, withoutOversized(visibility));
+        }
+        RecordPage page = shared.read(
+                placed.get(),
+                room.policy().history().orElseThrow(),
+                opTimeout.dividedBy(READING_DIVISOR),
+                messages -> reader.read(messages, after, count, visibility));
+        return new RecordPage(
+                page.range(),
+                page.through(),
+                page.records(),
+                Optional.of(shared.refusesWrites(room.roomId()) ? RecordPage.Sharing.FULL : RecordPage.Sharing.OPEN));
+    }
+
+    /** Returns the storage of a queue for one request of a member. */
+    public QueueAccess queue(Room room) {
+        return queues.open(room);
+    }
+
+    /** Withholds a trace report that fits into no page, which would stop each reader. Streams of 0.2.0 can store one. */
+    private static RecordVisibility withoutOversized(RecordVisibility others) {
+        return record ->
+                record.data().length > HistoryReader.MOST_BYTES ? RecordVisibility.Verdict.WITHHELD : others.of(record);
+    }
+
+    @Override
+    public void close() {
+        placement.close();
+        keeper.close();
+        shared.close();
+        queues.close();
+    }
+}

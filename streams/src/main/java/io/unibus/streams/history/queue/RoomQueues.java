@@ -1,0 +1,75 @@
+package io.unibus.streams.history.queue;
+
+import io.unibus.protocol.Room;
+import io.unibus.store.Store;
+import io.unibus.store.kv.Deadline;
+import io.unibus.streams.history.stream.HistoryReader;
+import io.unibus.streams.history.stream.HistoryStreams;
+import io.unibus.streams.history.stream.QueueStream;
+import io.unibus.streams.keeper.KeeperServices;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** Opens the storage of queues for requests, and trims them. Thread-safe; started once, closed by whoever started it. */
+public final class RoomQueues implements AutoCloseable {
+    /** Limits each request of a trim. */
+    private static final Duration TRIM_LIMIT = Duration.ofSeconds(8);
+
+    private final HistoryStreams streams;
+    private final Duration opTimeout;
+    private final LongSupplier nanoTime;
+    private final InstantSource clock;
+    private final QueueKeeper keeper;
+
+    public RoomQueues(
+            Store store,
+            HistoryStreams streams,
+            BooleanSupplier leads,
+            Duration opTimeout,
+            KeeperServices keepers,
+            LongSupplier nanoTime,
+            InstantSource clock) {
+        this.streams = streams;
+        this.opTimeout = opTimeout;
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+        this.keeper = new QueueKeeper(store, leads, this::trim, keepers);
+    }
+
+    public void start() {
+        keeper.start();
+    }
+
+    public QueueAccess open(Room room) {
+        QueueStream stream = streams.queue(room.roomId(), Deadline.in(opTimeout, nanoTime)::left);
+        return new QueueAccess(
+                QueueAllowance.of(room.policy().history().orElseThrow()),
+                stream,
+                framesOf(room, stream, opTimeout.dividedBy(2)),
+                clock,
+                Deadline.in(opTimeout.dividedBy(4), nanoTime),
+                () -> keeper.wake(room));
+    }
+
+    private boolean trim(Room room) {
+        QueueStream stream = streams.queue(room.roomId(), () -> TRIM_LIMIT);
+        return new QueueTrim(
+                        room.roomId(),
+                        room.policy().history().orElseThrow(),
+                        stream,
+                        framesOf(room, stream, TRIM_LIMIT),
+                        clock)
+                .run();
+    }
+
+    private QueueFrames framesOf(Room room, QueueStream stream, Duration limit) {
+        return new QueueFrames(room.roomId(), stream, streams, new HistoryReader(streams, nanoTime, limit));
+    }
+
+    @Override
+    public void close() {
+        keeper.close();
+    }
+}

@@ -1,0 +1,177 @@
+package io.unibus.streams.history.shared;
+
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.store.kv.Deadline;
+import io.unibus.streams.history.stream.HistoryMessages;
+import io.unibus.streams.history.stream.HistoryMissingException;
+import io.unibus.streams.history.stream.HistoryRange;
+import io.unibus.streams.jetstream.StreamRecord;
+import io.unibus.streams.jetstream.StreamUnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Reads shared histories within their limits. Each method throws {@link StreamUnavailableException} after its deadline. Thread-safe. */
+public final class SharedReader {
+    /** Limits the sequences that one request spans. The shard stores nothing while it loads their blocks of 8 MB. */
+    private static final int MOST_SPANNED = 4_096;
+
+    private static final int FIRST_COUNT = 16;
+
+    /** The time of a request above which the next asks for fewer records. */
+    private static final long SLOW_NANOS = Duration.ofMillis(50).toNanos();
+
+    private static final int MOST_COLD_READS = 2;
+
+    private final ShardStreams streams;
+    private final RecordSearch search;
+    private final LongSupplier nanoTime;
+    private final IntToLongFunction clock;
+    private final Semaphore coldReads = new Semaphore(MOST_COLD_READS, /* fair= */ true);
+
+    /** @param clock returns the time of a shard, in milliseconds since 1970 */
+    public SharedReader(ShardStreams streams, LongSupplier nanoTime, IntToLongFunction clock) {
+        this.streams = streams;
+        this.search = new RecordSearch(streams);
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+    }
+
+    /** Returns the extent of a history; empty if it has no record. */
+    public Optional<HistoryExtent> extent(SharedRoom room, HistoryPolicy policy, Deadline deadline) {
+        return extent(room, policy, () -> clock.applyAsLong(room.shard()), deadline);
+    }
+
+    Optional<HistoryExtent> extent(SharedRoom room, HistoryPolicy policy, LongSupplier time, Deadline deadline) {
+        return streams.head(room, deadline).map(head -> {
+            RecordMark oldest = head.position() < head.start() ? head : streams.next(room, 1, deadline);
+            long now = time.getAsLong();
+            Predicate<RecordMark> isLive =
+                    mark -> mark.time() > now - policy.maxAge().toMillis()
+                            && head.total() - mark.totalBefore() <= policy.maxBytes();
+            Optional<RecordMark> live = search.first(room, oldest, head, isLive, deadline);
+            // A purge may have passed the head since.
+            return new HistoryExtent(oldest, live.filter(mark -> mark.sequence() <= head.sequence()), head);
+        });
+    }
+
+    /** Returns the range of a history without the messages after a sequence of its shard. */
+    public HistoryRange rangeThrough(SharedRoom room, HistoryExtent extent, long sequence, Deadline deadline) {
+        long last = search.first(room, extent.oldest(), extent.head(), mark -> mark.sequence() > sequence, deadline)
+                .map(later -> later.firstPosition() - 1)
+                .orElse(extent.head().position());
+        return new HistoryRange(Math.min(extent.range().first(), last + 1), last);
+    }
+
+    /** Returns the messages of a room, for one thread. Their range throws {@link HistoryMissingException} if it has no record. */
+    public HistoryMessages messages(SharedRoom room, HistoryPolicy policy) {
+        return new SharedMessages(room, policy);
+    }
+
+    private boolean awaitPermit() {
+        try {
+            return coldReads.tryAcquire(SLOW_NANOS, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private final class SharedMessages implements HistoryMessages {
+        private final SharedRoom room;
+        private final HistoryPolicy policy;
+        private @Nullable HistoryExtent extent;
+        private int countAtOnce = FIRST_COUNT;
+        private boolean wasTurnedAway;
+
+        SharedMessages(SharedRoom room, HistoryPolicy policy) {
+            this.room = room;
+            this.policy = policy;
+        }
+
+        @Override
+        public HistoryRange range(Duration limit) {
+            extent = extent(room, policy, Deadline.in(limit, nanoTime))
+                    .orElseThrow(() -> new HistoryMissingException(room.id()));
+            if (extent.head().isUnfinished()) {
+                throw new StreamUnavailableException("the history of room " + room.id() + " is being imported");
+            }
+            return extent.range();
+        }
+
+        @Override
+        public OptionalLong nextStored(long from, Duration limit) {
+            return find(from, Deadline.in(limit, nanoTime)).stream()
+                    .mapToLong(RecordMark::firstPosition)
+                    .findFirst();
+        }
+
+        private Optional<RecordMark> find(long position, Deadline deadline) {
+            HistoryExtent known = Objects.requireNonNull(extent, "the range is read first");
+            return known.live()
+                    .flatMap(live ->
+                            search.first(room, live, known.head(), mark -> mark.position() >= position, deadline));
+        }
+
+        @Override
+        public List<StreamRecord> batch(long from, int count, long bytes, Duration limit) {
+            if (wasTurnedAway) {
+                throw new StreamUnavailableException("other thinly spread histories are being read"); // ends the page
+            }
+            Deadline deadline = Deadline.in(limit, nanoTime);
+            List<StreamRecord> records = new ArrayList<>();
+            try {
+                find(from, deadline).ifPresent(first -> readPolitely(first, count, bytes, records, deadline));
+            } catch (StreamUnavailableException e) {
+                countAtOnce = 1; // the caller asks again while it has time
+            }
+            return records;
+        }
+
+        /** Reads only one record of a thinly spread history while others read such histories. */
+        private void readPolitely(
+                RecordMark first, int count, long bytes, List<StreamRecord> records, Deadline deadline) {
+            RecordMark head = Objects.requireNonNull(extent).head();
+            long left = Math.max(1, head.position() - first.position() + 1);
+            long mostAtOnce = Math.max(1, MOST_SPANNED / Math.max(1, (head.sequence() - first.sequence()) / left));
+            boolean isCold = mostAtOnce < FIRST_COUNT && left > FIRST_COUNT;
+            boolean hasPermit = isCold && awaitPermit();
+            wasTurnedAway = isCold && !hasPermit;
+            try {
+                read(first.sequence(), wasTurnedAway ? 1 : Math.min(count, left), mostAtOnce, bytes, records, deadline);
+            } finally {
+                coldReads.release(hasPermit ? 1 : 0);
+            }
+        }
+
+        private void read(
+                long first, long count, long mostAtOnce, long bytes, List<StreamRecord> records, Deadline deadline) {
+            long sequence = first;
+            for (long bytesLeft = bytes; records.size() < count && bytesLeft > 0; ) {
+                int asked = (int) Math.min(Math.min(countAtOnce, mostAtOnce), count - records.size());
+                long begin = nanoTime.getAsLong();
+                List<ShardRecord> batch = streams.batch(room, sequence, asked, bytesLeft, deadline);
+                countAtOnce = nanoTime.getAsLong() - begin > SLOW_NANOS ? Math.max(1, asked / 2) : asked * 4;
+                if (batch.isEmpty()) {
+                    return;
+                }
+                batch.stream()
+                        .filter(record -> record.mark().isMessage())
+                        .forEach(record -> records.add(record.toHistoryRecord()));
+                RecordMark last = batch.get(batch.size() - 1).mark();
+                bytesLeft -= last.total() - batch.get(0).mark().totalBefore();
+                sequence = last.sequence() + 1;
+                search.remember(last);
+            }
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package io.unibus.streams.history.stream;
+
+import io.unibus.protocol.RoomId;
+import io.unibus.streams.jetstream.StreamRecord;
+import io.unibus.streams.jetstream.StreamUnavailableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
+
+/**
+ * Reads pages of histories. Thread-safe.
+ *
+ * <p>The leader of the stream reports the last sequence, and any replica returns the messages up to it. Sequences have
+ * no gaps except at the beginning, where old messages expire, so a gap shows that a replica lags behind the leader. The
+ * read is then repeated. A message is skipped only if the leader lacks it too, as after damage to a disk.
+ */
+public final class HistoryReader {
+    /** The most records in a page. */
+    public static final int MOST_RECORDS = 1_000;
+    /** Limits the bytes of messages in a page, unless a single message is larger. */
+    public static final long MOST_BYTES = 4L << 20;
+    /** Avoids reading records one by one when many are withheld. */
+    private static final int LEAST_BATCH = 64;
+    /** Limits the batches that are read for one page, even if all their records are withheld. */
+    private static final int MOST_BATCHES = 16;
+
+    private static final long PAUSE_MILLIS = 10;
+    /** The number of times in a row that the leader must lack a message; a new one may not have applied all yet. */
+    private static final int LOST_CHECKS = 3;
+
+    private final HistoryStreams streams;
+    private final LongSupplier nanoTime;
+    private final Duration limit;
+
+    /** @param limit the time limit for reading one page */
+    public HistoryReader(HistoryStreams streams, LongSupplier nanoTime, Duration limit) {
+        this.streams = streams;
+        this.nanoTime = nanoTime;
+        this.limit = limit;
+    }
+
+    /**
+     * Reads the next page after a sequence.
+     *
+     * @param count the most records in the page
+     * @throws StreamUnavailableException when the servers do not return it within the limit
+     */
+    public RecordPage read(RoomId room, long after, int count, RecordVisibility visibility) {
+        return read(new OwnMessages(streams, room), after, count, visibility);
+    }
+
+    /** Reads the next page of a history of either kind. */
+    public RecordPage read(HistoryMessages messages, long after, int count, RecordVisibility visibility) {
+        long deadline = nanoTime.getAsLong() + limit.toNanos();
+        HistoryRange range = messages.range(remaining(deadline));
+        return new Reading(messages, range, after, count, visibility, deadline).page();
+    }
+
+    private Duration remaining(long deadline) {
+        long remaining = deadline - nanoTime.getAsLong();
+        if (remaining <= 0) {
+            throw new StreamUnavailableException(
+                    "no replica had caught up with its leader within " + limit.toMillis() + " ms");
+        }
+        return Duration.ofNanos(remaining);
+    }
+
+    /** Reads one page. Used by one thread. */
+    private final class Reading {
+        private final HistoryMessages messages;
+        private final int count;
+        private final RecordVisibility visibility;
+        private final long deadline;
+        private final List<StreamRecord> records = new ArrayList<>();
+        private final long begin;
+        private HistoryRange range;
+        private long next;
+        private long bytes;
+        private boolean full;
+        private int lost;
+
+        Reading(
+                HistoryMessages messages,
+                HistoryRange range,
+                long after,
+                int count,
+                RecordVisibility visibility,
+                long deadline) {
+            this.messages = messages;
+            this.range = range;
+            this.count = count;
+            this.visibility = visibility;
+            this.deadline = deadline;
+            this.begin = Math.max(after + 1, range.first());
+            this.next = begin;
+        }
+
+        /** Returns the page; a partial one when the servers stop answering after the first records. */
+        RecordPage page() {
+            try {
+                fill();
+            } catch (StreamUnavailableException e) {
+                if (next == begin) {
+                    throw e;
+                }
+            }
+            return new RecordPage(range, next - 1, records);
+        }
+
+        private void fill() {
+            for (int batches = 0; !isDone() && batches < MOST_BATCHES; ) {
+                long before = next;
+                addBatch(messages.batch(
+                        next, Math.max(count - records.size(), LEAST_BATCH), MOST_BYTES, attemptLimit()));
+                if (next > before) {
+                    batches++;
+                } else if (!full) {
+                    skipMissingOrPause();
+                }
+            }
+        }
+
+        private boolean isDone() {
+            return full || next > range.last();
+        }
+
+        /**
+         * Returns the time limit of one request: a part of the total, so that another replica can be asked if one does
+         * not answer.
+         */
+        private Duration attemptLimit() {
+            long remaining = remaining(deadline).toNanos();
+            return Duration.ofNanos(Math.min(remaining, limit.toNanos() / 3));
+        }
+
+        private void addBatch(List<StreamRecord> batch) {
+            for (StreamRecord record : batch) {
+                if (isDone() || record.sequence() != next || !accept(record)) {
+                    return;
+                }
+                next++;
+                lost = 0;
+            }
+        }
+
+        private boolean accept(StreamRecord record) {
+            boolean fits = records.isEmpty() || bytes + record.data().length <= MOST_BYTES;
+            RecordVisibility.Verdict verdict = fits ? visibility.of(record) : RecordVisibility.Verdict.NEXT_PAGE;
+            if (verdict == RecordVisibility.Verdict.NEXT_PAGE) {
+                full = true;
+                return false;
+            }
+            if (verdict == RecordVisibility.Verdict.SHOWN) {
+                records.add(record);
+                bytes += record.data().length;
+                full = records.size() >= count;
+            }
+            return true;
+        }
+
+        /**
+         * Handles a batch without the next sequence: skips messages that are lost, or have expired since, which the range shows, or pauses when the
+         * replica lags behind the leader.
+         */
+        private void skipMissingOrPause() {
+            HistoryRange present = messages.range(remaining(deadline));
+            if (present.first() > next) {
+                full = next > begin; // the next page then says that they have expired
+                next = full ? next : present.first();
+                range = full ? range : new HistoryRange(present.first(), Math.max(range.last(), present.first() - 1));
+                return;
+            }
+            OptionalLong stored = messages.nextStored(next, remaining(deadline));
+            boolean isLost = present.last() >= next && stored.orElse(present.last() + 1) > next;
+            lost = isLost ? lost + 1 : 0;
+            if (lost == LOST_CHECKS) {
+                next = stored.orElse(present.last() + 1);
+                lost = 0;
+                return;
+            }
+            try {
+                Thread.sleep(Math.min(PAUSE_MILLIS, remaining(deadline).toMillis() + 1));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new StreamUnavailableException("interrupted");
+            }
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.unibus.streams.history.stream;
+
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
+import io.unibus.streams.jetstream.Creation;
+import io.unibus.streams.jetstream.StreamRecord;
+import io.unibus.streams.jetstream.StreamUnavailableException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** The JetStream streams that hold the histories of rooms. Thread-safe. */
+public interface HistoryStreams {
+
+    /**
+     * Creates the stream of a room, unless it exists.
+     *
+     * @param first the sequence of its first message
+     * @throws StreamUnavailableException when the outcome is not known within the limit
+     */
+    Creation create(RoomId room, HistoryPolicy policy, long first, int replicas, Duration limit);
+
+    /** Creates the log of a queue as {@link #create} does. It has the name of a history, and begins at 1. */
+    Creation createLog(RoomId room, HistoryPolicy policy, int replicas, Duration limit);
+
+    /** Creates the second stream of a queue as {@link #create} does. */
+    Creation createQueue(RoomId room, int replicas, Duration limit);
+
+    /**
+     * Returns the second stream of a queue, without a request.
+     *
+     * @param limit returns the time limit for its next operation
+     */
+    QueueStream queue(RoomId room, Supplier<Duration> limit);
+
+    /**
+     * Changes the number of replicas of a stream, and nothing else.
+     *
+     * @throws StreamUnavailableException when it could not be changed
+     */
+    void replicate(String stream, int replicas, Duration limit);
+
+    /**
+     * Gives the stream of a room {@link HistorySubjects#ONE_WAY}, and changes nothing else.
+     *
+     * @throws StreamUnavailableException when it could not be changed
+     */
+    void makeOneWay(RoomId room, Duration limit);
+
+    /**
+     * Returns the names of the streams that have {@link HistorySubjects#DIRECT}.
+     *
+     * @throws StreamUnavailableException when the servers do not answer within the limit
+     */
+    Set<String> directNames(Duration limit);
+
+    /**
+     * Returns whether a stream has {@link HistorySubjects#ONE_WAY}. All nodes could feed those subjects then, which nodes that
+     * have restarted while another is absent cannot know otherwise.
+     *
+     * @throws StreamUnavailableException when the servers do not answer within the limit
+     */
+    boolean hasOneWay(Duration limit);
+
+    /**
+     * Deletes a stream with all its messages, if it exists.
+     *
+     * @throws StreamUnavailableException when the outcome is not known within the limit
+     */
+    void delete(String stream, Duration limit);
+
+    /**
+     * Returns the names of all streams.
+     *
+     * @throws StreamUnavailableException when the servers do not answer within the limit
+     */
+    Set<String> names(Duration limit);
+
+    /**
+     * Returns the configured number of replicas of each stream, by its name.
+     *
+     * @throws StreamUnavailableException when the servers do not answer within the limit
+     */
+    Map<String, Integer> replicas(Duration limit);
+
+    /**
+     * Returns the range that the leader of a room's stream reports.
+     *
+     * @throws HistoryMissingException when there is no stream
+     * @throws StreamUnavailableException when the leader does not answer within the limit
+     */
+    HistoryRange range(RoomId room, Duration limit);
+
+    /**
+     * Returns the sequence of the first message from a sequence on that the leader of a room's stream has; empty when there is
+     * none.
+     *
+     * @throws StreamUnavailableException when the leader does not answer within the limit
+     */
+    OptionalLong nextStored(RoomId room, long from, Duration limit);
+
+    /**
+     * Returns messages from a sequence on, as any one replica has them. The newest are missing when that replica lags
+     * behind the leader.
+     *
+     * @param count the most messages
+     * @param bytes the size after which no further message is added
+     * @throws StreamUnavailableException when no replica answers within the limit
+     */
+    List<StreamRecord> batch(RoomId room, long from, int count, long bytes, Duration limit);
+}

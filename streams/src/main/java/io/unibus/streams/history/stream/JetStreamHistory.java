@@ -1,0 +1,172 @@
+package io.unibus.streams.history.stream;
+
+import io.nats.client.api.DiscardPolicy;
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.StorageType;
+import io.nats.client.api.StreamConfiguration;
+import io.unibus.protocol.BusSubjects;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.queue.QueueSizes;
+import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.kv.Deadline;
+import io.unibus.store.snapshot.SnapshotMessage;
+import io.unibus.streams.jetstream.Creation;
+import io.unibus.streams.jetstream.JetStreamClient;
+import io.unibus.streams.jetstream.LeaderMessage;
+import io.unibus.streams.jetstream.MessageQuery;
+import io.unibus.streams.jetstream.StreamRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Manages the streams of histories over a connection to the account {@code HISTORY}.
+ */
+public final class JetStreamHistory implements HistoryStreams {
+    private static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
+
+    private final JetStreamClient client;
+    private final Supplier<HistorySubjects> subjects;
+    private final LongSupplier nanoTime;
+    private volatile boolean hasSeenOneWay;
+
+    /** @param subjects returns the subjects for a new stream while none has {@link HistorySubjects#ONE_WAY} */
+    public JetStreamHistory(ConnectionSource connections, Supplier<HistorySubjects> subjects, LongSupplier nanoTime) {
+        this.client = new JetStreamClient(connections, nanoTime);
+        this.subjects = subjects;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Returns the subjects for a new stream. */
+    public HistorySubjects newSubjects(Duration limit) {
+        return subjects.get() == HistorySubjects.ONE_WAY || hasOneWay(limit)
+                ? HistorySubjects.ONE_WAY
+                : HistorySubjects.DIRECT;
+    }
+
+    @Override
+    public boolean hasOneWay(Duration limit) {
+        String subject = HistorySubjects.ONE_WAY.of(BusSubjects.ALL_WRITTEN);
+        if (!hasSeenOneWay && !client.namesFor(subject, limit).isEmpty()) {
+            hasSeenOneWay = true;
+        }
+        return hasSeenOneWay;
+    }
+
+    /** Returns the configuration of a room's stream. It acknowledges nothing: the republished message is the receipt. */
+    public static StreamConfiguration configuration(
+            HistorySubjects subjects, RoomId room, HistoryPolicy policy, long first, int replicas) {
+        return subjects.applyTo(StreamConfiguration.builder(), room)
+                .name(BusSubjects.historyStream(room))
+                .retentionPolicy(RetentionPolicy.Limits)
+                .storageType(StorageType.File)
+                .discardPolicy(DiscardPolicy.Old)
+                .maxAge(policy.maxAge())
+                .maxBytes(policy.maxBytes())
+                // max_payload does not limit the server's own reports, which a member can order with Nats-Trace-Dest.
+                .maximumMessageSize(Math.toIntExact(HistoryReader.MOST_BYTES))
+                .duplicateWindow(DUPLICATE_WINDOW.compareTo(policy.maxAge()) < 0 ? DUPLICATE_WINDOW : policy.maxAge())
+                .allowDirect(true)
+                .denyDelete(true)
+                .denyPurge(true)
+                .noAck(true)
+                .firstSequence(first)
+                .replicas(replicas)
+                .build();
+    }
+
+    /** Returns the configuration of a queue's log, which drops nothing by itself. No header of a member can purge it. */
+    public static StreamConfiguration logConfiguration(
+            HistorySubjects subjects, RoomId room, HistoryPolicy policy, long first, int replicas) {
+        return StreamConfiguration.builder(configuration(subjects, room, policy, first, replicas))
+                .discardPolicy(DiscardPolicy.New)
+                .maxAge(Duration.ZERO)
+                .maxBytes(QueueSizes.of(policy).logBytes())
+                .maximumMessageSize(SnapshotMessage.MAX_BYTES) // a larger one would leave a gap in a restored log
+                .denyPurge(false)
+                .build();
+    }
+
+    @Override
+    public Creation create(RoomId room, HistoryPolicy policy, long first, int replicas, Duration limit) {
+        return add(limit, chosen -> configuration(chosen, room, policy, first, replicas));
+    }
+
+    @Override
+    public Creation createLog(RoomId room, HistoryPolicy policy, int replicas, Duration limit) {
+        return add(limit, chosen -> logConfiguration(chosen, room, policy, 1, replicas));
+    }
+
+    @Override
+    public Creation createQueue(RoomId room, int replicas, Duration limit) {
+        return new JetStreamQueue(client, room, () -> limit).create(replicas);
+    }
+
+    @Override
+    public QueueStream queue(RoomId room, Supplier<Duration> limit) {
+        return new JetStreamQueue(client, room, limit);
+    }
+
+    private Creation add(Duration limit, Function<HistorySubjects, StreamConfiguration> stream) {
+        Deadline deadline = Deadline.in(limit, nanoTime);
+        return client.create(stream.apply(newSubjects(limit)), deadline.left());
+    }
+
+    @Override
+    public void replicate(String stream, int replicas, Duration limit) {
+        client.update(stream, present -> present.replicas(replicas), limit);
+    }
+
+    @Override
+    public void makeOneWay(RoomId room, Duration limit) {
+        client.update(
+                BusSubjects.historyStream(room), present -> HistorySubjects.ONE_WAY.applyTo(present, room), limit);
+    }
+
+    @Override
+    public Set<String> directNames(Duration limit) {
+        return client.namesFor(HistorySubjects.DIRECT.of(BusSubjects.ALL_WRITTEN), limit);
+    }
+
+    @Override
+    public void delete(String stream, Duration limit) {
+        client.delete(stream, limit);
+    }
+
+    @Override
+    public Set<String> names(Duration limit) {
+        return client.names(limit);
+    }
+
+    @Override
+    public Map<String, Integer> replicas(Duration limit) {
+        return client.replicas(limit);
+    }
+
+    @Override
+    public HistoryRange range(RoomId room, Duration limit) {
+        return client.withShortAttempts()
+                .findStatus(BusSubjects.historyStream(room), limit)
+                .map(HistoryRange::of)
+                .orElseThrow(() -> new HistoryMissingException(room));
+    }
+
+    @Override
+    public OptionalLong nextStored(RoomId room, long from, Duration limit) {
+        MessageQuery next = MessageQuery.nextOf(BusSubjects.written(room), from);
+        return client.withShortAttempts().getFromLeader(BusSubjects.historyStream(room), next, limit).stream()
+                .mapToLong(LeaderMessage::sequence)
+                .findFirst();
+    }
+
+    @Override
+    public List<StreamRecord> batch(RoomId room, long from, int count, long bytes, Duration limit) {
+        return client.readOnce(BusSubjects.historyStream(room), from, count, bytes, limit);
+    }
+}

@@ -1,0 +1,25 @@
+package io.unibus.streams.history.stream;
+
+import io.unibus.protocol.RoomId;
+import io.unibus.streams.jetstream.StreamRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** The messages of a room that has a stream of its own, whose sequences are their positions. */
+public record OwnMessages(HistoryStreams streams, RoomId room) implements HistoryMessages {
+    @Override
+    public HistoryRange range(Duration limit) {
+        return streams.range(room, limit);
+    }
+
+    @Override
+    public OptionalLong nextStored(long from, Duration limit) {
+        return streams.nextStored(room, from, limit);
+    }
+
+    @Override
+    public List<StreamRecord> batch(long from, int count, long bytes, Duration limit) {
+        return streams.batch(room, from, count, bytes, limit);
+    }
+}

@@ -1,0 +1,188 @@
+package io.unibus.streams.history.transfer;
+
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
+import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.kv.Deadline;
+import io.unibus.store.snapshot.HistoryFailure;
+import io.unibus.store.snapshot.HistorySource;
+import io.unibus.store.snapshot.SnapshotHistory;
+import io.unibus.streams.history.shared.HistoryExtent;
+import io.unibus.streams.history.shared.ShardStreams;
+import io.unibus.streams.history.shared.SharedReader;
+import io.unibus.streams.history.shared.SharedRestore;
+import io.unibus.streams.history.shared.SharedRoom;
+import io.unibus.streams.history.stream.HistoryMissingException;
+import io.unibus.streams.history.stream.HistoryRange;
+import io.unibus.streams.history.stream.StreamNames;
+import io.unibus.streams.jetstream.StreamUnavailableException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** The shared histories of a bus as exports and imports use them. Not thread-safe. */
+final class SharedCopies implements HistoryCopies {
+    private final TransferStreams transfer;
+    private final ShardStreams streams;
+    private final SharedReader reader;
+    private final Duration patience;
+    private final Map<RoomId, Placed> rooms = new HashMap<>();
+
+    /** The shards that were written since their replicas were last awaited. */
+    private final Set<Integer> written = new HashSet<>();
+
+    /** The reasons why shards do not answer. Their other rooms fail at once, or each would use up the patience. */
+    private final Map<Integer, String> silent = new HashMap<>();
+
+    /** The last sequences of the shards when an export began. */
+    private final Map<Integer, Long> ends = new HashMap<>();
+
+    /** The milliseconds by which the leader of each shard is ahead of this host. Its clock decides what has expired. */
+    private final Map<Integer, Long> clockOffsets = new HashMap<>();
+
+    private record Placed(SharedRoom room, HistoryPolicy policy) {}
+
+    SharedCopies(ConnectionSource account, TransferStreams transfer, Duration patience) {
+        this.transfer = transfer;
+        this.streams = new ShardStreams(account, System::nanoTime);
+        this.reader = new SharedReader(streams, System::nanoTime, this::millis);
+        this.patience = patience;
+    }
+
+    /** Makes a room known to the other methods. */
+    void add(SharedRoom room, HistoryPolicy policy) {
+        rooms.put(room.id(), new Placed(room, policy));
+    }
+
+    boolean has(RoomId room) {
+        return rooms.containsKey(room);
+    }
+
+    /** Fixes the end of all histories in a shard. */
+    void fixEnd(int shard) {
+        lastSequence(shard).ifPresent(end -> ends.put(shard, end));
+    }
+
+    private Optional<Long> lastSequence(int shard) {
+        try { // After one failure, elections have had their time.
+            return Optional.of(streams.lastSequence(
+                    shard, Deadline.in(silent.isEmpty() ? patience : Duration.ofSeconds(1), System::nanoTime)));
+        } catch (StreamUnavailableException e) {
+            silent.put(shard, String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    /** Finds out after the failure of a history whether its whole shard has failed. */
+    void failed(RoomId room) {
+        if (has(room) && !silent.containsKey(placed(room).room().shard())) {
+            var unused = lastSequence(placed(room).room().shard());
+        }
+    }
+
+    private void requireAnswering(RoomId room) {
+        String reason = silent.get(placed(room).room().shard());
+        if (reason != null) {
+            throw TransferStreams.errorOf(new HistoryFailure(room, reason));
+        }
+    }
+
+    /** Returns the range of a history up to its fixed end; empty if it has no record. */
+    Optional<HistoryRange> fixedRange(RoomId id) {
+        requireAnswering(id);
+        SharedRoom room = placed(id).room();
+        return TransferStreams.copying(
+                id,
+                () -> Optional.ofNullable(ends.get(room.shard()))
+                        .flatMap(end ->
+                                extentOfListed(id).map(extent -> reader.rangeThrough(room, extent, end, deadline()))));
+    }
+
+    /** Asks again once the shard has answered: a server that has not opened it yet also says that there is no record. */
+    private Optional<HistoryExtent> extentOfListed(RoomId id) {
+        return extent(id).or(() -> {
+            long unused = streams.lastSequence(placed(id).room().shard(), deadline());
+            return extent(id);
+        });
+    }
+
+    private Optional<HistoryExtent> extent(RoomId id) {
+        requireAnswering(id);
+        try {
+            return reader.extent(placed(id).room(), placed(id).policy(), deadline());
+        } catch (HistoryMissingException e) { // deleted between two requests
+            return Optional.empty();
+        }
+    }
+
+    /** {@inheritDoc} The part that an interrupted import has left counts as never written. */
+    @Override
+    public Optional<State> state(RoomId room) {
+        return TransferStreams.copying(room, () -> extent(room))
+                .map(extent -> new State(
+                        extent.head().isUnfinished() ? HistoryRange.EMPTY : extent.range(),
+                        extent.head().start(),
+                        List.of()));
+    }
+
+    @Override
+    public HistorySource.Messages messages(RoomId room, long last) {
+        HistorySource.Messages messages = transfer.messages(
+                room,
+                reader.messages(placed(room).room(), placed(room).policy()),
+                () -> TransferStreams.copying(room, () -> extentOfListed(room)).isEmpty(),
+                last);
+        return () -> {
+            requireAnswering(room);
+            return messages.next();
+        };
+    }
+
+    @Override
+    public void delete(RoomId room) {
+        var unused = TransferStreams.copying(room, () -> {
+            streams.delete(placed(room).room(), deadline());
+            return room;
+        });
+    }
+
+    @Override
+    public boolean restore(SnapshotHistory history, HistorySource.Messages messages, int replicas) {
+        SharedRoom room = placed(history.room()).room();
+        return TransferStreams.copying(room.id(), () -> {
+            if (!written.contains(room.shard())) {
+                streams.create(room.shard(), replicas, deadline());
+                written.add(room.shard());
+            }
+            return new SharedRestore(streams, room, this::deadline)
+                    .run(() -> TransferStreams.nextRestorable(messages), history.last());
+        });
+    }
+
+    @Override
+    public void awaitReplicas(SnapshotHistory history) {
+        int shard = placed(history.room()).room().shard();
+        if (written.remove(shard)) {
+            transfer.awaitReplicas(history.room(), StreamNames.ofShard(shard));
+        }
+    }
+
+    private long millis(int shard) {
+        long offset = clockOffsets.computeIfAbsent(
+                shard, number -> streams.state(number, deadline()).time().toEpochMilli() - System.currentTimeMillis());
+        return System.currentTimeMillis() + offset;
+    }
+
+    private Placed placed(RoomId room) {
+        return Objects.requireNonNull(rooms.get(room));
+    }
+
+    private Deadline deadline() {
+        return Deadline.in(patience, System::nanoTime);
+    }
+}

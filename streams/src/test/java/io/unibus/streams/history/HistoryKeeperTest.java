@@ -1,0 +1,225 @@
+package io.unibus.streams.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.protocol.CreateRoomRequest;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
+import io.unibus.protocol.RoomPolicy;
+import io.unibus.store.MemoryStore;
+import io.unibus.store.NewRoom;
+import io.unibus.store.Outcome;
+import io.unibus.store.Rejection;
+import io.unibus.store.RoomState;
+import io.unibus.store.errors.StoreUnavailableException;
+import io.unibus.streams.history.stream.HistorySubjects;
+import io.unibus.streams.keeper.KeeperServices;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("thorough")
+final class HistoryKeeperTest {
+    private static final Duration LIMIT = Duration.ofSeconds(2);
+    private static final Endpoint ALICE = Endpoint.ofPublicKey(new byte[32]);
+    private static final HistoryPolicy MEBIBYTE = new HistoryPolicy(Duration.ofHours(1), 1L << 20);
+
+    private final MemoryStore store = new MemoryStore();
+    private final FakeHistoryStreams streams = new FakeHistoryStreams();
+    private final AtomicInteger replicas = new AtomicInteger(3);
+    private volatile boolean leads = true;
+    private volatile HistorySubjects subjects = HistorySubjects.ONE_WAY;
+    private final KeeperServices keepers = new KeeperServices(Duration.ofMillis(10), System::nanoTime);
+    private final HistoryKeeper keeper =
+            new HistoryKeeper(store, streams, () -> subjects, replicas::get, () -> leads, () -> {}, keepers);
+
+    @AfterEach
+    void end() {
+        keeper.close();
+    }
+
+    private Room room(String id, HistoryPolicy history) {
+        CreateRoomRequest request = new CreateRoomRequest(
+                Optional.of(new RoomId(id)), Optional.empty(), new RoomPolicy(false).withHistory(history), Map.of());
+        NewRoom created = value(NewRoom.decide(request, new RoomId(id), ALICE, Instant.EPOCH));
+        return value(store.createRoom(created)).room();
+    }
+
+    private static <T> T value(Outcome<T> outcome) {
+        return ((Outcome.Done<T>) outcome).value();
+    }
+
+    private static void await(BooleanSupplier condition) {
+        Awaitility.await()
+                .dontCatchUncaughtExceptions()
+                .pollInterval(Duration.ofMillis(5))
+                .until(condition::getAsBoolean);
+    }
+
+    @Test
+    void streamOfANewRoomIsCreatedAtOnce() {
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        assertThat(streams.replicas(LIMIT)).isEqualTo(Map.of("ROOM_a", 3));
+    }
+
+    @Test
+    void missingServersLeaveFewerReplicasButAMajority() {
+        streams.servers = 2;
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        assertThat(streams.replicas(LIMIT)).isEqualTo(Map.of("ROOM_a", 2));
+        streams.servers = 1;
+        keeper.created(room("b", MEBIBYTE), MEBIBYTE, LIMIT);
+        assertThat(streams.asked()).containsSequence(3, 2, 3, 2).doesNotContain(1);
+        assertThat(streams.replicas(LIMIT)).containsOnlyKeys("ROOM_a");
+    }
+
+    @Test
+    void failedCreationOfAStreamIsRetried() {
+        streams.silent = true;
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.start();
+        streams.silent = false;
+        await(() -> streams.replicas(LIMIT).equals(Map.of("ROOM_a", 3)));
+    }
+
+    @Test
+    void replicasAreRaisedByTheNodeThatLeads() {
+        replicas.set(1);
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        leads = false;
+        replicas.set(3);
+        room("b", MEBIBYTE);
+        keeper.start();
+        await(() -> streams.replicas(LIMIT).containsKey("ROOM_b"));
+        assertThat(streams.replicas(LIMIT)).isEqualTo(Map.of("ROOM_a", 1, "ROOM_b", 3));
+        leads = true;
+        await(() -> streams.replicas(LIMIT).equals(Map.of("ROOM_a", 3, "ROOM_b", 3)));
+    }
+
+    @Test
+    void aStreamThatCannotBeCreatedDoesNotKeepTheOthersBack() {
+        replicas.set(1);
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        streams.tooLarge = Set.of("ROOM_b");
+        room("b", MEBIBYTE);
+        replicas.set(3);
+        keeper.start();
+        await(() -> streams.replicas(LIMIT).equals(Map.of("ROOM_a", 3)));
+    }
+
+    @Test
+    void streamsAreConvertedOnceAllNodesCanFeedThemAndEachOnItsOwn() {
+        for (String id : List.of("a", "b", "c")) {
+            keeper.created(room(id, MEBIBYTE), MEBIBYTE, LIMIT);
+            streams.direct.add("ROOM_" + id);
+        }
+        streams.tooLarge = Set.of("ROOM_b");
+        subjects = HistorySubjects.DIRECT;
+        for (String id : List.of("d", "e")) { // the second proves that the pass before it is over
+            room(id, MEBIBYTE);
+            keeper.deleted();
+            await(() -> streams.names(LIMIT).contains("ROOM_" + id));
+        }
+        assertThat(streams.direct).hasSize(3);
+
+        subjects = HistorySubjects.ONE_WAY;
+        keeper.start();
+
+        await(() -> streams.direct.equals(Set.of("ROOM_b")));
+    }
+
+    @Test
+    void conversionGoesOnAfterTheLevelsOfNodesAreForgotten() {
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        streams.direct.add("ROOM_a");
+        streams.anyIsOneWay = true;
+        subjects = HistorySubjects.DIRECT;
+
+        keeper.start();
+
+        await(streams.direct::isEmpty);
+    }
+
+    @Test
+    void streamsOfUnknownRoomsStay() {
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        FakeHistoryStreams same = streams;
+        HistoryKeeper other =
+                new HistoryKeeper(new MemoryStore(), same, () -> subjects, () -> 1, () -> true, () -> {}, keepers);
+        other.start();
+        other.close();
+        assertThat(same.replicas(LIMIT)).containsOnlyKeys("ROOM_a");
+    }
+
+    @Test
+    void streamOfADeletedRoomIsDeleted() {
+        keeper.created(room("a", MEBIBYTE), MEBIBYTE, LIMIT);
+        keeper.created(room("b", MEBIBYTE), MEBIBYTE, LIMIT);
+        for (String id : List.of("a", "b")) {
+            RoomState state = store.findRoom(new RoomId(id)).orElseThrow();
+            assertThat(store.deleteRoom(state, Instant.EPOCH)).isTrue();
+            keeper.deleted();
+            await(() -> !streams.names(LIMIT).contains("ROOM_" + id));
+        }
+    }
+
+    @Test
+    void leftoverStreamOfADeletedRoomIsDeleted() {
+        room("a", MEBIBYTE);
+        assertThat(store.deleteRoom(store.findRoom(new RoomId("a")).orElseThrow(), Instant.EPOCH))
+                .isTrue();
+        streams.create(new RoomId("a"), MEBIBYTE, 1, 3, LIMIT);
+        streams.create(new RoomId("unknown"), MEBIBYTE, 1, 3, LIMIT);
+        keeper.start();
+        await(() -> streams.names(LIMIT).equals(Set.of("ROOM_unknown")));
+    }
+
+    private Outcome<Room> create(HistoryBudget budget, String id, HistoryPolicy history) {
+        return budget.createWithin(
+                RoomPolicy.DEFAULT.withHistory(history), LIMIT, () -> Outcome.done(room(id, history)));
+    }
+
+    @Test
+    void historiesBeyondTheBudgetAreRefused() {
+        HistoryBudget budget = new HistoryBudget(store, () -> 1, () -> 3L << 20);
+        HistoryPolicy two = new HistoryPolicy(Duration.ofHours(1), 2L << 20);
+        assertThat(create(budget, "a", two)).isInstanceOf(Outcome.Done.class);
+        assertThat(create(budget, "b", two))
+                .isEqualTo(Outcome.refused(new Rejection.HistoryFull(2L << 20, 2L << 20, 3L << 20)));
+        assertThat(create(new HistoryBudget(store, () -> 3, () -> 31L << 20), "b", MEBIBYTE))
+                .isEqualTo(Outcome.refused(new Rejection.HistoryFull(16L << 20, 16L << 20, 31L << 20)));
+        assertThat(create(budget, "b", MEBIBYTE)).isInstanceOf(Outcome.Done.class);
+    }
+
+    @Test
+    void creationWaitsForTheOneThatMayUseUpTheBudget() {
+        HistoryBudget budget = new HistoryBudget(store, () -> 1, () -> 1L << 20);
+        Supplier<Outcome<Room>> second = () -> budget.createWithin(
+                RoomPolicy.DEFAULT.withHistory(MEBIBYTE),
+                Duration.ofMillis(1),
+                () -> Outcome.done(room("b", MEBIBYTE)));
+
+        Outcome<Room> first = budget.createWithin(RoomPolicy.DEFAULT.withHistory(MEBIBYTE), LIMIT, () -> {
+            assertThatThrownBy(CompletableFuture.supplyAsync(second)::join)
+                    .hasCauseInstanceOf(StoreUnavailableException.class);
+            return Outcome.done(room("a", MEBIBYTE));
+        });
+
+        assertThat(first).isInstanceOf(Outcome.Done.class);
+        assertThat(second.get()).isInstanceOf(Outcome.Refused.class);
+    }
+}

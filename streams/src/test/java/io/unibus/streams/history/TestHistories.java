@@ -1,0 +1,44 @@
+package io.unibus.streams.history;
+
+import io.unibus.bootstrap.health.RecordGate;
+import io.unibus.bootstrap.health.RecordKind;
+import io.unibus.store.Store;
+import io.unibus.streams.history.shared.SharedBus;
+import io.unibus.streams.history.shared.SharedSubjects;
+import io.unibus.streams.keeper.KeeperServices;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.OptionalLong;
+
+/** Creates histories in memory, for tests of classes that use them. */
+public final class TestHistories {
+    private TestHistories() {}
+
+    public static RoomHistories of(Store store) {
+        return of(store, new FakeHistoryStreams());
+    }
+
+    static RoomHistories of(Store store, FakeHistoryStreams streams) {
+        return new RoomHistories(
+                store,
+                streams,
+                new SharedBus(
+                        () -> {
+                            throw new UnsupportedOperationException("shared histories are tested with a server");
+                        },
+                        onLogin -> {},
+                        SharedSubjects.ofNode("test"),
+                        () -> false),
+                new HistorySettings(
+                        new HistoryLimits(1L << 40, Long.MAX_VALUE, 1L << 40),
+                        OptionalLong.empty(),
+                        () -> 1,
+                        () -> true,
+                        () -> RecordGate.standalone(RecordKind.KNOWN),
+                        () -> 1L << 40),
+                Duration.ofSeconds(2),
+                new KeeperServices(KeeperServices.DEFAULT_PERIOD, System::nanoTime),
+                System::nanoTime,
+                InstantSource.system());
+    }
+}
