@@ -15,7 +15,7 @@ export const packageRoot = fileURLToPath(new URL('../..', import.meta.url));
 export const directory = await mkdtemp(join(tmpdir(), 'unibus-ts-'));
 const launcher = resolve(process.env.SDK_TEST_UNIBUS ?? join(packageRoot, '../../bin/unibus'));
 
-/** Has Alice's profile as the default, and a `unibus` on the PATH that notes its process id. */
+/** Provides Alice's profile as the default, and a `unibus` on the PATH that notes its process id. */
 export const env: NodeJS.ProcessEnv = {
   ...process.env,
   PATH: `${directory}${delimiter}${process.env.PATH}`,

@@ -40,7 +40,7 @@ export async function withBrowser(body) {
 }
 
 /**
- * Has the test in Java take the step of this name, and waits until it has.
+ * Lets the test in Java take the step of this name, and waits until it has.
  *
  * @param {string} name
  */

@@ -79,7 +79,7 @@ export async function portOf(connect) {
 }
 
 /**
- * Has a server listen on a free port of loopback, and returns that.
+ * Makes a server listen on a free port of loopback, and returns that.
  *
  * @param {import('node:http').Server} server
  */

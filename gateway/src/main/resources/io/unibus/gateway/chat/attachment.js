@@ -27,7 +27,7 @@ function nameOf(piece) {
 }
 
 /**
- * Has the browser save a content under the name that the page shows.
+ * Makes the browser save a content under the name that the page shows.
  * @param {Room} room
  * @param {BytesPiece | FilePiece} piece
  */
