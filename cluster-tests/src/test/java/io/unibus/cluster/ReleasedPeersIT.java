@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.MatchResult;
@@ -30,9 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peers of the {@linkplain ReleasedTree last release} work with those of this build, and its libraries with this gateway. */
-@Tag("exhaustive")
+@Tag("long")
 final class ReleasedPeersIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final String OLDER_COMMIT = "97c37d5";
     private static final String INITIALIZE = """
             {"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-11-25",\
             "capabilities":{},"clientInfo":{"name":"test","version":"1"}}}
@@ -49,11 +51,34 @@ final class ReleasedPeersIT {
 
     @ParameterizedTest(name = "the worker is of the release: {0}")
     @ValueSource(booleans = {true, false})
-    void callsJobsAndMcpPassBetweenVersions(boolean isWorkerReleased) throws Exception {
-        Path release = ReleasedTree.provide(scenario.unibus());
+    void callsJobsMcpFilesAndQueuesPassBetweenVersions(boolean isWorkerReleased) throws Exception {
+        Team team = meet(ReleasedTree.provide(scenario.unibus()), ReleasedTree.VERSION, isWorkerReleased);
+
+        assertCallsJobsAndMcpPass(team.worker, team.caller);
+        assertCallsWait(team.worker, team.caller);
+        assertFilesPass(team.worker, team.caller);
+        assertQueuePasses(team.worker, team.caller);
+    }
+
+    @ParameterizedTest(name = "the worker is of the release: {0}")
+    @ValueSource(booleans = {true, false})
+    @Tag("exhaustive")
+    void callsJobsAndMcpPassWithTheOlderRelease(boolean isWorkerReleased) throws Exception {
+        Team team = meet(ReleasedTree.ofCommit(scenario.unibus(), OLDER_COMMIT), "0.2.0", isWorkerReleased);
+
+        assertCallsJobsAndMcpPass(team.worker, team.caller);
+        if (isWorkerReleased) {
+            assertCallsWait(team.worker, team.caller);
+        }
+    }
+
+    private record Team(Member worker, Member caller) {}
+
+    /** Starts a node of this build, and brings a member of each version into the room {@code team}. */
+    private Team meet(Path release, String version, boolean isWorkerReleased) throws IOException {
         Member worker = new Member("worker", isWorkerReleased ? release : Unibus.root());
         Member caller = new Member("caller", isWorkerReleased ? Unibus.root() : release);
-        assertThat((isWorkerReleased ? worker : caller).run("version", "")).contains(ReleasedTree.VERSION);
+        assertThat((isWorkerReleased ? worker : caller).run("version", "")).contains(version);
         Path data = scenario.directory("data");
         scenario.aNode()
                 .in(data)
@@ -69,20 +94,18 @@ final class ReleasedPeersIT {
         try (Running invite = worker.start("invite team --name caller")) {
             caller.run("join", invite.await("unibus1\\S+\\n"));
         }
+        return new Team(worker, caller);
+    }
 
+    private void assertCallsJobsAndMcpPass(Member worker, Member caller) throws Exception {
         assertCallsPass(worker, caller);
-        if (isWorkerReleased) {
-            assertCallsWait(worker, caller);
-        }
         assertJobsPass(worker, caller);
         assertMcpPassesOverStdio(worker, caller);
         assertMcpPassesOverHttp(worker, caller);
     }
 
     private static void assertCallsPass(Member worker, Member caller) throws IOException {
-        String manyParts = IntStream.range(0, 300_000)
-                .mapToObj(number -> "line " + number + "\n")
-                .collect(Collectors.joining());
+        String manyParts = manyLines();
         try (Running service = worker.start("serve team filter -- grep line")) {
             service.await("serving");
 
@@ -114,6 +137,41 @@ final class ReleasedPeersIT {
                     .isEqualTo("BEFORE THE WORKER");
             assertThat(caller.run("job submit team shout --wait", "later")).isEqualTo("LATER");
         }
+    }
+
+    private static void assertFilesPass(Member receiver, Member sender) throws IOException {
+        Path sent = Files.writeString(sender.home.resolve("report.txt"), manyLines());
+        Path received = receiver.home.resolve("copy.txt");
+
+        sender.run("file put team", "", sent.toString());
+        receiver.run("file get team report.txt -o", "", received.toString());
+
+        assertThat(received).hasSameBinaryContentAs(sent);
+    }
+
+    private static void assertQueuePasses(Member worker, Member caller) throws IOException {
+        worker.run("room create work --name worker --queue", "");
+        try (Running invite = worker.start("invite work --name caller")) {
+            caller.run("join", invite.await("unibus1\\S+\\n"));
+        }
+        String early = caller.run("job submit work shout --priority 5 --group one", "before the worker");
+        caller.run("job schedule work leap report sales --cron", "", "0 9 29 2 *");
+        try (Running service = worker.start("serve work shout --jobs -- tr a-z A-Z")) {
+            service.await("shout");
+
+            assertThat(caller.run("job result work " + early.strip(), "")).isEqualTo("BEFORE THE WORKER");
+            String large = manyLines();
+            assertThat(caller.run("job submit work shout --wait", large).equals(large.toUpperCase(Locale.ROOT)))
+                    .as("the result, which is a file like the job, is complete")
+                    .isTrue();
+        }
+        assertThat(worker.run("job schedules work --json", "")).contains("leap", "0 9 29 2 *");
+    }
+
+    private static String manyLines() {
+        return IntStream.range(0, 300_000)
+                .mapToObj(number -> "line " + number + "\n")
+                .collect(Collectors.joining());
     }
 
     /** Exposes {@code mcp rooms}, a real server that needs no download. */
@@ -169,25 +227,43 @@ final class ReleasedPeersIT {
 
     @Test
     void releasedPythonLibraryPassesItsTestsWithThisGateway() throws IOException {
-        tools.assumePython();
+        assertPythonLibraryPasses(ReleasedTree.provide(scenario.unibus()));
+    }
 
-        assertThat(tools.run(copyOfReleased("python"), "env", "-u", "PYTHONPATH", "python3", "-m", "unittest"))
+    private void assertPythonLibraryPasses(Path release) throws IOException {
+        tools.assumePython();
+        Path library = copyOfReleased(release, "python");
+
+        assertThat(tools.run(library, "env", "PYTHONPATH=" + library.resolve("src"), "python3", "-m", "unittest"))
                 .containsPattern("(?m)^Ran [1-9]");
     }
 
     @Test
     void releasedTypeScriptLibraryPassesItsTestsWithThisGateway() throws IOException, InterruptedException {
+        assertTypeScriptLibraryPasses(ReleasedTree.provide(scenario.unibus()));
+    }
+
+    private void assertTypeScriptLibraryPasses(Path release) throws IOException, InterruptedException {
         tools.installTypeScriptTools();
-        Path library = copyOfReleased("typescript");
+        Path library = copyOfReleased(release, "typescript");
         new NpmDirectory(library, Optional.empty()).installPackages();
 
         assertThat(tools.run(library, "npm", "test")).containsPattern("(?m) pass [1-9]");
     }
 
-    /** Returns a copy of a library, since its tests write into its directory. They also read the POM. */
-    private Path copyOfReleased(String library) throws IOException {
-        Path copy = Files.createDirectory(scenario.directory("release"));
-        tools.run(ReleasedTree.provide(scenario.unibus()), "cp", "-R", "sdk", "pom.xml", copy.toString());
+    @Test
+    @Tag("exhaustive")
+    void librariesOfTheOlderReleasePassTheirTestsWithThisGateway() throws IOException, InterruptedException {
+        Path release = ReleasedTree.ofCommit(scenario.unibus(), OLDER_COMMIT);
+
+        assertPythonLibraryPasses(release);
+        assertTypeScriptLibraryPasses(release);
+    }
+
+    /** Returns a copy of a library, since its tests write into its directory. They also read the POM and the manual. */
+    private Path copyOfReleased(Path release, String library) throws IOException {
+        Path copy = Files.createDirectory(scenario.directory("release-" + library));
+        tools.run(release, "cp", "-R", "sdk", "docs", "pom.xml", copy.toString());
         return copy.resolve("sdk").resolve(library);
     }
 
@@ -209,27 +285,28 @@ final class ReleasedPeersIT {
             return tree.resolve("node/target/unibus.jar").toString();
         }
 
-        String run(String words, String input) throws IOException {
-            Unibus.Result result = attempt(words, input);
+        String run(String words, String input, String... further) throws IOException {
+            Unibus.Result result = attempt(words, input, further);
             assertThat(result.exitCode()).as("%s: %s", words, result.errors()).isZero();
             return result.output();
         }
 
-        Unibus.Result attempt(String words, String input) throws IOException {
+        Unibus.Result attempt(String words, String input, String... further) throws IOException {
             Path file = Files.writeString(home.resolve("input"), input);
-            return scenario.unibus().run(builder(words).redirectInput(file.toFile()), LIMIT);
+            return scenario.unibus().run(builder(words, further).redirectInput(file.toFile()), LIMIT);
         }
 
         Running start(String words, String... further) throws IOException {
             Path log = Files.createTempFile(home, "command-", ".out");
-            ProcessBuilder builder = builder(words).redirectErrorStream(true).redirectOutput(log.toFile());
-            builder.command().addAll(List.of(further));
+            ProcessBuilder builder =
+                    builder(words, further).redirectErrorStream(true).redirectOutput(log.toFile());
             return new Running(builder.start(), log);
         }
 
-        private ProcessBuilder builder(String words) {
+        private ProcessBuilder builder(String words, String... further) {
             ProcessBuilder builder = scenario.unibus().builder(List.of(words.split(" ", -1)));
             builder.command().set(0, launcher());
+            builder.command().addAll(List.of(further));
             builder.environment().put("UNIBUS_JAR", jar());
             builder.environment().put("XDG_CONFIG_HOME", home.toString());
             return builder;
