@@ -387,6 +387,13 @@
           <configuration>
             <argLine>${test.jvm.arguments} ${test.jit.arguments}</argLine>
             <excludedGroups>${excluded.tests}</excludedGroups>
+            <properties>
+              <!-- The first turns on MachineSlots of the client's tests. The second keeps a runOrder from sorting methods. -->
+              <configurationParameters>
+                junit.jupiter.extensions.autodetection.enabled=true
+                junit.jupiter.testmethod.order.default=
+              </configurationParameters>
+            </properties>
             <!-- No test finds a profile of the person who runs it. -->
             <excludedEnvironmentVariables>UNIBUS_PROFILE</excludedEnvironmentVariables>
             <environmentVariables>

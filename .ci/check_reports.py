@@ -1,9 +1,10 @@
-"""Prints the slowest test classes of a build, and fails if it skipped a test that `allowed-skips.txt` does not list.
+"""Prints the times of a build's tests, and fails if one failed, or was skipped without being in `allowed-skips.txt`.
 
 Usage: check_reports.py ROOT, where ROOT is the directory that holds the modules.
 """
 
 import sys
+from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 from xml.etree import ElementTree
@@ -22,25 +23,59 @@ def skipped_tests(suite: ElementTree.Element) -> Iterator[tuple[str, str]]:
             yield f"{case.get('classname')}#{method}", reason
 
 
-def main(root: Path) -> int:
-    suites = [ElementTree.parse(report).getroot() for report in root.glob("*/target/*-reports/TEST-*.xml")]
-    if not suites:
-        print("ci: the build has left no reports of tests")
-        return 1
-    print("ci: the slowest test classes")
-    times = [(float(suite.get("time", "0").replace(",", "")), suite.get("name", "")) for suite in suites]
-    for seconds, name in sorted(times, reverse=True)[:SLOWEST]:
-        print(f"{seconds:8.0f} s  {name}")
+def failed_tests(suite: ElementTree.Element) -> Iterator[str]:
+    """Yields the name of each failed test of a report, with the beginning of its message."""
+    for case in suite.iter("testcase"):
+        for problem in case.findall("failure") + case.findall("error"):
+            message = " ".join(problem.get("message", "").split())
+            yield f"{case.get('classname')}#{case.get('name')}: {message[:300]}"
 
+
+def failed_runs(root: Path) -> Iterator[str]:
+    """Yields each summary of Failsafe that shows a failure. A fork that dies leaves no other report."""
+    for path in root.glob("*/target/failsafe-reports/failsafe-summary.xml"):
+        summary = ElementTree.parse(path).getroot()
+        if any(summary.findtext(name, "").strip() not in ("", "0") for name in ("errors", "failures", "failureMessage")):
+            yield f"see {path}"
+
+
+def print_times(reports: dict[Path, ElementTree.Element]) -> None:
+    classes: Counter[str] = Counter()
+    modules: Counter[str] = Counter()
+    for path, suite in reports.items():
+        millis = round(1000 * float(suite.get("time", "0").replace(",", "")))
+        kind = "unit" if path.parent.name == "surefire-reports" else "integration"
+        classes[suite.get("name", "")] += millis
+        modules[f"{path.parents[2].name}, {kind}"] += millis
+    for title, times in ("the slowest test classes", classes), ("the test classes of each module, summed", modules):
+        print(f"ci: {title}")
+        for name, millis in times.most_common(SLOWEST):
+            print(f"{millis / 1000:8.0f} s  {name}")
+
+
+def has_only_allowed_skips(root: Path, suites: list[ElementTree.Element]) -> bool:
     allowed = {line.strip() for line in (root / ALLOWED).read_text(encoding="utf-8").splitlines()}
     skipped = dict(test for suite in suites for test in skipped_tests(suite))
     print(f"ci: skipped tests: {len(skipped)}")
     for name, reason in sorted(skipped.items()):
         print(f"  {'allowed' if name in allowed else 'NOT ALLOWED'}: {name}: {reason}")
     if skipped.keys() <= allowed:
-        return 0
+        return True
     print(f"ci: install what these tests need, or list them in {ALLOWED} with the reason")
-    return 1
+    return False
+
+
+def main(root: Path) -> int:
+    reports = {path: ElementTree.parse(path).getroot() for path in root.glob("*/target/*-reports/TEST-*.xml")}
+    if not reports:
+        print("ci: the build has left no reports of tests")
+        return 1
+    print_times(reports)
+    suites = list(reports.values())
+    failures = sorted(test for suite in suites for test in failed_tests(suite)) + sorted(failed_runs(root))
+    for failure in failures:
+        print(f"ci: FAILED: {failure}")
+    return 0 if has_only_allowed_skips(root, suites) and not failures else 1
 
 
 if __name__ == "__main__":

@@ -14,6 +14,8 @@
   <properties>
     <!-- The analysis needs classes besides those of tests. -->
     <mdep.analyze.skip>true</mdep.analyze.skip>
+    <!-- This module ends last. While peer-tests runs beside it, MachineSlots lets four classes of both run at once. -->
+    <forkCount>3</forkCount>
   </properties>
 
   <dependencies>
@@ -21,6 +23,14 @@
     <dependency>
       <groupId>io.unibus</groupId>
       <artifactId>unibus-node</artifactId>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- The same for the tarball and the Debian package. -->
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-packaging</artifactId>
+      <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
     </dependency>
@@ -106,7 +116,7 @@
 
   <profiles>
     <profile>
-      <!-- Two classes run at once, and after them those with the tag "alone", one at a time. -->
+      <!-- Three classes run at once, and after them those with the tag "alone", one at a time. -->
       <id>unnamed-it</id>
       <activation>
         <property>
@@ -123,6 +133,8 @@
                 <id>default</id>
                 <configuration>
                   <excludedGroups>alone,${excluded.tests}</excludedGroups>
+                  <!-- Starts the longest classes early: TypeScriptSdkIT, ReleasedPeersIT and PythonSdkIT. -->
+                  <runOrder>reversealphabetical</runOrder>
                 </configuration>
               </execution>
               <execution>

@@ -11,6 +11,11 @@
   <name>unibus node</name>
   <description>The node process and its command line: one executable jar.</description>
 
+  <properties>
+    <!-- All later modules wait for this one, so it has the machine to itself. -->
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.unibus</groupId>

@@ -1,0 +1,70 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the check by which CI refuses skipped and failed tests, on reports as Failsafe writes them. */
+final class ReportCheckIT {
+    private static final String REPORT = """
+            <testsuite name="a.PageIT" time="1.5">
+              <testcase name="loads" classname="a.PageIT"/>
+              <testcase name="shows(String)[1]" classname="a.PageIT">
+                <skipped type="org.opentest4j.TestAbortedException"><![CDATA[there is no chromium]]></skipped>
+              </testcase>
+            </testsuite>
+            """;
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    @ParameterizedTest
+    @CsvSource({"a.PageIT#shows, 0", "a.PageIT#loads, 1", "'# a.PageIT#shows', 1"})
+    void onlyAListedTestMayBeSkipped(String list, int exitCode) throws IOException {
+        Unibus.Result checked = check(list);
+
+        assertThat(checked.exitCode()).as(checked.errors()).isEqualTo(exitCode);
+        assertThat(checked.output()).contains("a.PageIT#shows: there is no chromium");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "surefire-reports/TEST-b.xml, <testsuite><testcase><failure/></testcase></testsuite>",
+        "failsafe-reports/TEST-b.xml, <testsuite><testcase><error/></testcase></testsuite>",
+        "failsafe-reports/failsafe-summary.xml, <failsafe-summary><failures>1</failures></failsafe-summary>",
+        "failsafe-reports/failsafe-summary.xml, <failsafe-summary><failureMessage>crash</failureMessage></failsafe-summary>"
+    })
+    void failureInAnyReportFailsTheRun(String file, String report) throws IOException {
+        write("store/target/" + file, report);
+
+        Unibus.Result checked = check("a.PageIT#shows");
+
+        assertThat(checked.exitCode()).isOne();
+        assertThat(checked.output()).contains("ci: FAILED");
+    }
+
+    private Unibus.Result check(String allowedSkips) throws IOException {
+        SdkTools tools = new SdkTools(scenario);
+        tools.assumePython();
+        write(".ci/allowed-skips.txt", allowedSkips);
+        write("node/target/failsafe-reports/TEST-a.PageIT.xml", REPORT);
+        List<String> command = List.of(
+                "python3",
+                Unibus.root().resolve(".ci/check_reports.py").toString(),
+                scenario.root().toString());
+        return scenario.unibus().run(tools.builder(command), Duration.ofSeconds(30));
+    }
+
+    private void write(String name, String content) throws IOException {
+        Path file = scenario.root().resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, content);
+    }
+}
