@@ -2,7 +2,7 @@ package io.unibus.node.health;
 
 import io.unibus.protocol.JsonWriter;
 import io.unibus.streams.history.shared.SharedUsage;
-import io.unibus.streams.history.shared.SpaceLevel;
+import io.unibus.streams.history.shared.SharedUsage.SpaceLevel;
 import io.unibus.streams.history.stream.StreamNames;
 import java.util.HashMap;
 import java.util.Map;

@@ -14,7 +14,7 @@ import io.unibus.store.errors.StoreException;
 import io.unibus.store.thread.DaemonWorker;
 import io.unibus.streams.history.shared.SharedHistories;
 import io.unibus.streams.history.shared.SharedUsage;
-import io.unibus.streams.history.shared.SpaceLevel;
+import io.unibus.streams.history.shared.SharedUsage.SpaceLevel;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;

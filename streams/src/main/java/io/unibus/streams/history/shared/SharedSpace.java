@@ -2,6 +2,7 @@ package io.unibus.streams.history.shared;
 
 import io.unibus.protocol.RoomId;
 import io.unibus.store.RoomPayer;
+import io.unibus.streams.history.shared.SharedUsage.SpaceLevel;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
