@@ -169,7 +169,7 @@ public final class BusChild {
             if (usesSystemAccount()) {
                 begun.system().open(OWN_LOGIN_LIMIT);
             }
-            begun.peers().open(OWN_LOGIN_LIMIT);
+            begun.peers().openEventually(OWN_LOGIN_LIMIT); // peers can fill their account
         } catch (NatsServerException | IOException | InterruptedException e) {
             throw StartFailures.of(e);
         }

@@ -33,6 +33,9 @@ final class ReceiptRepair {
     @GuardedBy("this")
     private final Set<String> delivered = new LinkedHashSet<>();
 
+    /** The number of stored messages that have either been forwarded, or never will be. Used by their thread alone. */
+    private long settled;
+
     private ReceiptRepair(Connection histories, Connection peers, String ownReceipts) {
         this.histories = histories;
         this.peers = peers;
@@ -66,13 +69,15 @@ final class ReceiptRepair {
     private void compare(Message message) {
         String key = keyOf(message);
         try {
-            if (!isDelivered(key)) {
+            if (!isDelivered(key) && stored.taken() > settled) {
+                long received = stored.taken() + stored.pending();
                 forwarded.catchUp();
-                if (noteDelivery(key)) {
-                    deliver(message);
-                }
+                settled = received;
             }
-        } catch (IllegalStateException e) { // the peers of this server reconnect too, and then read the history
+            if (noteDelivery(key)) {
+                deliver(message);
+            }
+        } catch (IllegalStateException | IllegalArgumentException e) { // the server is gone, or the message too large
             log.debug("a stored message could not be passed on: {}", e.getMessage());
         }
     }

@@ -17,7 +17,8 @@ final class SubjectTap implements AutoCloseable {
     static final int MAX_PENDING_MESSAGES = 10_000;
 
     private static final long MAX_PENDING_BYTES = 16L << 20;
-    private static final long TIMEOUT_SECONDS = 5;
+    private static final long MARKER_MILLIS = 100;
+    private static final int MAX_MARKERS = 50;
 
     private final Connection connection;
     private final MessageHandler handler;
@@ -47,6 +48,16 @@ final class SubjectTap implements AutoCloseable {
         catchUp();
     }
 
+    /** Returns the number of messages that were taken from the queue, including the one that the handler has. */
+    long taken() {
+        return dispatcher.orElseThrow().getDeliveredCount();
+    }
+
+    /** Returns the number of messages that wait for the handler. */
+    long pending() {
+        return dispatcher.orElseThrow().getPendingMessageCount();
+    }
+
     boolean isActive() {
         return dispatcher.filter(Dispatcher::isActive).isPresent();
     }
@@ -61,10 +72,13 @@ final class SubjectTap implements AutoCloseable {
         CountDownLatch arrived = new CountDownLatch(1);
         markers.put(subject, arrived);
         try {
-            connection.publish(subject, new byte[0]);
-            if (!arrived.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("nats-server did not answer within " + TIMEOUT_SECONDS + " s");
+            for (int sent = 0; sent < MAX_MARKERS; sent++) { // a full queue drops markers too
+                connection.publish(subject, new byte[0]);
+                if (arrived.await(MARKER_MILLIS, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
             }
+            throw new IllegalStateException("nats-server does not answer");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);

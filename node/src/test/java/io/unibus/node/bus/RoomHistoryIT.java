@@ -284,7 +284,12 @@ class RoomHistoryIT {
             assertThat(headers.get("Nats-Last-Sequence")).containsExactly("1");
             assertThat(headers.get("Nats-Stream")).containsExactly("ROOM_" + room.roomId());
             assertThat(headers.get("Nats-Subject")).containsExactly(subject);
-            assertThat(headers.keySet()).doesNotContain("Nats-Msg-Id", "Nats-Request-Info");
+            assertThat(headers.keySet()).doesNotContain("Nats-Msg-Id");
+            assertThat(headers.get("Nats-Request-Info"))
+                    .as("the server's own, which says nothing about the publisher")
+                    .singleElement()
+                    .asString()
+                    .matches("\\{\"acc\":\"HISTORY\"(,\"rtt\":\\d+)?}");
             assertThat(Instant.parse(headers.getLast("Nats-Time-Stamp")).toEpochMilli())
                     .isEqualTo(read(alice, room, "?after=1").get(0).time());
         }

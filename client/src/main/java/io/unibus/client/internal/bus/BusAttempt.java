@@ -131,6 +131,13 @@ final class BusAttempt {
                         : inPlainWords(Objects.requireNonNullElse(reason, thrown)));
     }
 
+    /** Fails an attempt that has no link yet, without waiting for jnats to give up. */
+    synchronized void refuse(String error) {
+        if (link.isEmpty()) {
+            fail(new IOException(error));
+        }
+    }
+
     private IOException inPlainWords(Throwable cause) {
         if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
             return new IOException(isLoginSent() ? "no answer to the login" : "no answer", cause);

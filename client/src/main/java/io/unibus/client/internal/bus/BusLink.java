@@ -37,6 +37,11 @@ public interface BusLink extends AutoCloseable {
 
         /** Handles what another of these methods has thrown. */
         void failed(Throwable failure);
+
+        /** Returns whether its session has a link already. A refused login then fails at once, and not after its time limit. */
+        default boolean isFurtherLink() {
+            return false;
+        }
     }
 
     /** Returns the URL of the server. */

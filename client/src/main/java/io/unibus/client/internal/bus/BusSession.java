@@ -200,13 +200,14 @@ public final class BusSession implements AutoCloseable {
             state = wasConnected ? State.RECONNECTING : state;
             link = Optional.empty();
         }
+        String reason = lost.reasonOfEnd();
         lost.close();
         lostServer = lost.server();
         subscribed.values().forEach(each -> each.subject().disconnected());
         if (!wasConnected) {
             throw new UnreachableException("the new connection to the bus was lost at once");
         }
-        listener.onDisconnected(isSuspended ? "the client is suspended" : lost.reasonOfEnd());
+        listener.onDisconnected(isSuspended ? "the client is suspended" : reason);
     }
 
     /** Returns a new link; empty if the session was closed meanwhile. */

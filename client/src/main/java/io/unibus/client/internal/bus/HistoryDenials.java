@@ -9,7 +9,8 @@ import java.util.function.Predicate;
  *
  * @param onDenial notes that a room's history was denied, and returns whether this connection carries it
  */
-record HistoryDenials(BusLink.Events events, Predicate<RoomId> onDenial) implements BusLink.Events {
+record HistoryDenials(BusLink.Events events, boolean isFurtherLink, Predicate<RoomId> onDenial)
+        implements BusLink.Events {
     @Override
     public void arrived(BusMessage message) {
         events.arrived(message);

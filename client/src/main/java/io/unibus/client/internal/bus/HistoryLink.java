@@ -35,7 +35,7 @@ final class HistoryLink {
             throws IOException, InterruptedException {
         Set<RoomId> rooms = ConcurrentHashMap.newKeySet();
         Set<RoomId> denied = ConcurrentHashMap.newKeySet();
-        BusLink link = connector.connect(server, named, new HistoryDenials(events, room -> {
+        BusLink link = connector.connect(server, named, new HistoryDenials(events, true, room -> {
             denied.add(room);
             return rooms.contains(room);
         }));

@@ -32,6 +32,9 @@ final class HistoryLinks {
     /** Leaves a margin to the 3,600 rooms that a node grants to one connection. */
     static final int MAX_LARGE_ROOMS = 3_000;
 
+    /** A reload for any client refuses the logins that it meets. */
+    private static final int LOGIN_ATTEMPTS = 3;
+
     /** Logs in for some rooms. */
     interface Login {
         HistoryLink connect(Collection<RoomId> rooms) throws IOException, InterruptedException;
@@ -88,12 +91,24 @@ final class HistoryLinks {
         requests.forEach((large, requested) -> large.link().requestRooms(List.copyOf(requested)));
     }
 
+    private HistoryLink logIn(List<RoomId> rooms) throws IOException, InterruptedException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return login.connect(rooms);
+            } catch (IOException e) {
+                if (attempt == LOGIN_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     private List<RoomId> newestRooms() {
         return newest.map(link -> List.copyOf(link.rooms())).orElse(List.of());
     }
 
     private void replaceNewest(List<RoomId> rooms) throws IOException, InterruptedException {
-        HistoryLink next = login.connect(rooms);
+        HistoryLink next = logIn(rooms);
         rooms.forEach(next::subscribe);
         if (!next.flush()) {
             next.link().close();
@@ -110,7 +125,7 @@ final class HistoryLinks {
                 .filter(link ->
                         !newest.equals(Optional.of(link)) && link.rooms().size() < MAX_LARGE_ROOMS)
                 .findFirst();
-        return found.isPresent() ? found.get() : login.connect(List.of());
+        return found.isPresent() ? found.get() : logIn(List.of());
     }
 
     /** Moves the rooms of the newest connection, unless their grant is still under way. */
@@ -157,9 +172,12 @@ final class HistoryLinks {
         successor = successor.filter(link -> newest.isPresent() && !link.equals(old));
     }
 
-    /** Returns whether all connections are open, apart from one that is just being retired. */
-    boolean areOpen() {
-        return links.stream().allMatch(each -> each.link().isOpen() || !links.contains(each));
+    /** Returns a connection that has ended, unless it is just being retired. */
+    Optional<BusLink> findLost() {
+        return links.stream()
+                .filter(each -> !each.link().isOpen() && links.contains(each))
+                .map(HistoryLink::link)
+                .findFirst();
     }
 
     boolean flush() {

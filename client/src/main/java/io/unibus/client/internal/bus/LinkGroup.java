@@ -83,7 +83,7 @@ final class LinkGroup implements BusLink {
                 named -> HistoryLink.connect(connector, Objects.requireNonNull(server.get()), named, events),
                 events::denied);
         Set<RoomId> denied = ConcurrentHashMap.newKeySet();
-        BusLink first = connector.connect(servers, rooms, new HistoryDenials(events, room -> {
+        BusLink first = connector.connect(servers, rooms, new HistoryDenials(events, false, room -> {
             boolean isCarried = histories.carrierOf(room).isEmpty();
             if (isCarried) {
                 denied.add(room);
@@ -101,12 +101,12 @@ final class LinkGroup implements BusLink {
 
     @Override
     public boolean isOpen() {
-        return first.isOpen() && (histories.isEmpty() || histories.areOpen());
+        return first.isOpen() && (histories.isEmpty() || histories.findLost().isEmpty());
     }
 
     @Override
     public String reasonOfEnd() {
-        return first.reasonOfEnd();
+        return histories.findLost().filter(lost -> first.isOpen()).orElse(first).reasonOfEnd();
     }
 
     @Override

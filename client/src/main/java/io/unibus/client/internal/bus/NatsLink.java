@@ -365,6 +365,9 @@ public final class NatsLink implements BusLink {
                 events.denied(violation.group(2));
             } else {
                 ClientLog.debug("the bus reports an error: {0}", error);
+                if (events.isFurtherLink()) {
+                    attempt.refuse(error);
+                }
             }
         }
 

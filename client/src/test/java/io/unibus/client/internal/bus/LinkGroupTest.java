@@ -204,6 +204,15 @@ final class LinkGroupTest {
     }
 
     @Test
+    void loginThatMeetsAReloadIsRepeated() {
+        nodes.loginFailures.add(new IOException("Authorization Violation"));
+
+        openHistories(30, this::settle);
+
+        assertThat(reloads).isEqualTo(LinkGroup.FEW_REQUESTS);
+    }
+
+    @Test
     void firstConnectionTakesTheRoomsWhileLoginsFail() {
         nodes.loginFailures.addAll(Collections.nCopies(100, new IOException("too many connections")));
 

@@ -47,6 +47,7 @@ public final class ControlConnection implements AutoCloseable {
     private final DaemonWorker logins = new DaemonWorker("bus-login");
 
     private volatile @Nullable Login login;
+    private volatile boolean isWanted;
 
     /**
      * @param url returns the present address of the child
@@ -93,6 +94,17 @@ public final class ControlConnection implements AutoCloseable {
         }
     }
 
+    /** Logs in like {@link #open}, but goes on trying in the background instead of failing. */
+    public void openEventually(Duration limit) throws InterruptedException {
+        try {
+            open(limit);
+        } catch (IOException e) {
+            log.warn("the node cannot log in to its nats-server, trying again: {}", e.getMessage());
+            isWanted = true;
+            ensureLoginAfter(RETRY_WAIT);
+        }
+    }
+
     /**
      * Logs in again in the background, if the child has another address. To be called whenever the child has become
      * ready.
@@ -117,20 +129,22 @@ public final class ControlConnection implements AutoCloseable {
 
     private void logInAnewIfNeeded() {
         @Nullable Login current = login;
-        if (current == null) {
+        if (current == null && !isWanted) {
             return; // not opened yet
         }
         String wanted = "";
         try {
             wanted = url.get();
-            if (current.url().equals(wanted) && !isClosed(current)) {
+            if (current != null && current.url().equals(wanted) && !isClosed(current)) {
                 return; // jnats reconnects
             }
             Login next = logIn(wanted);
             login = next;
             onReconnect.run();
             log.info("logged in to nats-server again, at {}", wanted);
-            current.connection().close();
+            if (current != null) {
+                current.connection().close();
+            }
             if (isClosed(next)) { // closed before `connectionChanged` could recognize it
                 ensureLogin();
             }
