@@ -2,6 +2,7 @@ package io.unibus.gateway.port;
 
 import io.unibus.client.CallException;
 import io.unibus.client.call.CallStream;
+import io.unibus.gateway.forward.ResetDetector;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,7 +17,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /** Copies between a socket and a call, with one thread for each direction. Any thread may close it. */
@@ -31,7 +31,7 @@ final class TcpConnection implements AutoCloseable {
     private final Executor threads;
     private final Semaphore largeBuffers;
     private final Consumer<TcpConnection> onClose;
-    private final ReentrantLock writing = new ReentrantLock(true);
+    private final ResetDetector resets = new ResetDetector();
 
     /** Completes when the direction towards the socket is over, and says whether it has ended in order. */
     private final CompletableFuture<Boolean> delivered = new CompletableFuture<>();
@@ -53,7 +53,10 @@ final class TcpConnection implements AutoCloseable {
         try {
             threads.execute(() -> deliver(call));
             sendAll(call);
-            requireNoReset();
+            resets.requireNoReset();
+            if (delivered.isDone()) {
+                awaitDelivery();
+            }
             finish.run();
         } catch (CallException e) {
             awaitDelivery(); // the bytes before a failure often say why it came
@@ -96,19 +99,6 @@ final class TcpConnection implements AutoCloseable {
         return length;
     }
 
-    /**
-     * Checks an end of input. The kernel reports a reset only once: if a write got it, the read sees an ordinary end. A write that stays
-     * blocked has met no reset.
-     */
-    private void requireNoReset() throws IOException, InterruptedException {
-        if (writing.tryLock(1, TimeUnit.SECONDS)) {
-            writing.unlock();
-        }
-        if (delivered.isDone()) {
-            awaitDelivery();
-        }
-    }
-
     private void awaitDelivery() throws IOException, InterruptedException {
         try {
             if (!delivered.get()) {
@@ -145,17 +135,14 @@ final class TcpConnection implements AutoCloseable {
         @Override
         public void write(byte[] bytes, int offset, int length) {
             ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length);
-            writing.lock();
             try {
                 while (rest.hasRemaining() && !delivered.isDone()) {
-                    socket.write(rest);
+                    resets.write(() -> socket.write(rest));
                 }
             } catch (IOException e) {
                 delivered.complete(false);
                 CompletableFuture.delayedExecutor(LAST_BYTES_SECONDS, TimeUnit.SECONDS, Runnable::run)
                         .execute(call::cancel);
-            } finally {
-                writing.unlock();
             }
         }
     }
