@@ -1,6 +1,7 @@
 package io.unibus.gateway.http;
 
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.loopback.CallStatuses;
 import io.unibus.gateway.loopback.HttpProblem;
 import io.unibus.gateway.view.GatewayException;
 
@@ -32,15 +33,14 @@ final class Problems {
         }
         return switch (error.code()) {
             case "invalid-params", "invalid-request" -> 400;
-            case "not-allowed", "removed", "revoked" -> 403;
-            case "room-not-found", "job-not-found", "unknown-stream", "unknown-service" -> 404;
-            case "conflict", "state-in-use", "ambiguous-room", "cancelled", "ended", "room-without-history" -> 409;
-            case "too-large" -> 413;
+            case "revoked" -> 403;
+            case "room-not-found", "job-not-found", "unknown-stream" -> 404;
+            case "conflict", "state-in-use", "ambiguous-room", "room-without-history" -> 409;
             case "internal", "state-directory", "sealing", "local-file" ->
                 error.ran().isPresent() ? 502 : 500;
-            case "no-worker", "busy", "overloaded", "outbox-full", "unreachable", "closed", "too-slow" -> 503;
-            case "deadline", "outcome-unknown", "expired" -> 504;
-            default -> 502;
+            case "overloaded", "outbox-full", "unreachable", "closed", "too-slow" -> 503;
+            case "outcome-unknown" -> 504;
+            default -> CallStatuses.GATEWAY.of(error.code());
         };
     }
 }

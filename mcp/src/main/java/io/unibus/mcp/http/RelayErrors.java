@@ -3,6 +3,7 @@ package io.unibus.mcp.http;
 import io.unibus.client.CallException;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
+import io.unibus.gateway.loopback.CallStatuses;
 import io.unibus.mcp.BridgeErrors;
 import io.unibus.mcp.Envelope;
 import java.io.ByteArrayInputStream;
@@ -35,11 +36,9 @@ final class RelayErrors {
     static int statusOf(CallException failure) {
         return switch (failure.code()) {
             case BAD_REQUEST -> 400;
-            case CallException.NOT_ALLOWED, CallException.REMOVED -> 403;
             case UNKNOWN_SESSION -> 404;
-            case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE, CallException.BUSY, TOO_MANY_STREAMS -> 503;
-            case CallException.DEADLINE, CallException.PEER_LOST -> 504;
-            default -> 502;
+            case TOO_MANY_STREAMS -> 503;
+            default -> CallStatuses.MCP_RELAY.of(failure.code());
         };
     }
 

@@ -2,6 +2,7 @@ package io.unibus.gateway.port.http;
 
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
+import io.unibus.gateway.loopback.CallStatuses;
 import io.unibus.gateway.loopback.HttpProblem;
 
 /** Turns the failures of calls into HTTP responses. */
@@ -17,20 +18,11 @@ final class RoomProblems {
         }
         boolean mayHaveRun = call.ran() != CallException.Ran.NO && !call.code().equals(HttpPortExposure.UNREACHABLE);
         return new HttpProblem(
-                statusOf(call),
+                CallStatuses.PORT.of(call.code()),
                 call.code(),
                 mayHaveRun
                         ? "The request has failed: " + call.getMessage()
                                 + ". The server may have run it, so check before you send it again."
                         : "The request has not reached the server: " + call.getMessage() + ".");
-    }
-
-    private static int statusOf(CallException failure) {
-        return switch (failure.code()) {
-            case CallException.NOT_ALLOWED -> 403;
-            case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE, CallException.BUSY -> 503;
-            case CallException.PEER_LOST, CallException.DEADLINE -> 504;
-            default -> 502;
-        };
     }
 }
