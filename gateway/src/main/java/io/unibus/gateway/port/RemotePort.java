@@ -16,16 +16,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * A port in a room, as a listener finds it. Any member may offer any name, so calls go only to the members that the user has named, or
- * else to those that offered the name when this identity first used it. Thread-safe.
- */
+/** A port in a room, as a listener finds it among the {@link TrustedMembers}. Thread-safe. */
 public final class RemotePort {
-    /** An instance that changes its node is back within this time, since the pauses between its attempts last up to 3 s. */
-    private static final Duration RECONNECT_TIME = Duration.ofSeconds(5);
+    private static final ExposeAdvice ADVICE = new ExposeAdvice("unibus port expose", "connections");
 
     /** Less than a call waits for a node, so that the listener's own outage does not count against its instance. */
     private static final Duration SEARCH_LIMIT = Duration.ofSeconds(25);
@@ -35,17 +30,17 @@ public final class RemotePort {
 
     private final BusRoom room;
     private final PortService service;
-    private final List<Endpoint> members;
+    private final TrustedMembers members;
     private final Consumer<String> log;
 
     @GuardedBy("this")
     private InstanceInfo pinned;
 
     private RemotePort(
-            BusRoom room, PortService service, List<Endpoint> members, InstanceInfo first, Consumer<String> log) {
+            BusRoom room, PortService service, TrustedMembers members, InstanceInfo first, Consumer<String> log) {
         this.room = room;
         this.service = service;
-        this.members = List.copyOf(members);
+        this.members = members;
         this.pinned = first;
         this.log = log;
     }
@@ -65,20 +60,17 @@ public final class RemotePort {
                 .filter(instance -> forms.stream().anyMatch(form -> form.isOfferedBy(instance)))
                 .sorted(Comparator.comparing(ProcessTag::of)) // so that a restarted listener finds the same process
                 .toList();
-        FirstWorkers memory = FirstWorkers.of(stateDirectory.resolve("ports"), room.id(), name);
-        List<Endpoint> members = from.isEmpty() ? memory.read() : from;
-        if (members.isEmpty() && !offering.isEmpty()) {
-            members = offering.stream().map(InstanceInfo::endpoint).distinct().toList();
-            memory.write(members);
-        }
+        TrustedMembers members =
+                new TrustedMembers(from, FirstWorkers.of(stateDirectory.resolve("ports"), room.id(), name));
+        var unused = members.choose(() -> offering);
         for (InstanceInfo instance : offering) {
             for (PortService form : forms) {
-                if (members.contains(instance.endpoint()) && form.isOfferedBy(instance)) {
+                if (members.includes(instance) && form.isOfferedBy(instance)) {
                     return new RemotePort(room, form, members, instance, log);
                 }
             }
         }
-        throw notOffered(name, members, offering);
+        throw new CallException(CallException.NO_WORKER, notOffered(name, members, offering));
     }
 
     public BusRoom room() {
@@ -91,7 +83,7 @@ public final class RemotePort {
 
     /** Returns a request that any instance of the trusted members can get. */
     public CallRequest toAnyInstance() {
-        return CallRequest.to(service.service()).from(members.toArray(Endpoint[]::new));
+        return members.request(service.service());
     }
 
     /**
@@ -118,7 +110,7 @@ public final class RemotePort {
                 }
                 List<InstanceInfo> offering = offering();
                 boolean mayReturn = !e.code().equals(CallException.NOT_ALLOWED)
-                        && waited < RECONNECT_TIME.toNanos()
+                        && waited < TrustedMembers.RECONNECT_TIME.toNanos()
                         && sameProcess(instance, offering).isPresent();
                 if (!mayReturn) {
                     failed.add(instance.id());
@@ -163,7 +155,7 @@ public final class RemotePort {
     /** Pins an instance that has not failed, unless another thread has done so. Returns false if there is none. */
     private boolean moveOn(Set<String> failed, List<InstanceInfo> offering) {
         Optional<InstanceInfo> next = offering.stream()
-                .filter(other -> members.contains(other.endpoint()) && !failed.contains(other.id()))
+                .filter(other -> members.includes(other) && !failed.contains(other.id()))
                 .reduce((older, newer) -> newer);
         synchronized (this) {
             if (!failed.contains(pinned.id())) {
@@ -195,47 +187,23 @@ public final class RemotePort {
                     failure.code(),
                     "`unibus port connect` reaches no node of the bus: check this machine's network, and `unibus status`");
         }
-        return switch (failure.code()) {
-            case CallException.NO_WORKER, CallException.UNKNOWN_SERVICE ->
-                changedForm().orElseGet(() -> notOffered(service.service(), members, offering()));
-            case CallException.BUSY ->
-                new CallException(
-                        failure.code(),
-                        service.name()
-                                + " has as many connections as it takes: close some, or see --concurrency of `unibus port expose`");
-            case CallException.NOT_ALLOWED ->
-                new CallException(
-                        failure.code(), failure.getMessage() + ": ask for a place in --allow of `unibus port expose`");
-            default -> failure;
-        };
+        return ADVICE.explain(
+                failure,
+                service.name(),
+                () -> changedForm().orElseGet(() -> notOffered(service.service(), members, offering())));
     }
 
-    private Optional<CallException> changedForm() {
+    private Optional<String> changedForm() {
         return Stream.of(PortService.Form.values())
                 .filter(form -> form != service.form())
                 .map(form -> new PortService(service.name(), form))
-                .filter(other ->
-                        offering(other).stream().map(InstanceInfo::endpoint).anyMatch(members::contains))
+                .filter(other -> offering(other).stream().anyMatch(members::includes))
                 .findFirst()
-                .map(other -> new CallException(
-                        CallException.NO_WORKER,
-                        service.service() + " is now offered as " + other.service()
-                                + ": restart `unibus port connect`"));
+                .map(other -> service.service() + " is now offered as " + other.service()
+                        + ": restart `unibus port connect`");
     }
 
-    private static CallException notOffered(String name, List<Endpoint> members, List<InstanceInfo> offering) {
-        String strangers = offering.stream()
-                .filter(instance -> !members.contains(instance.endpoint()))
-                .map(PortService::memberOf)
-                .distinct()
-                .collect(Collectors.joining(" and "));
-        return new CallException(
-                CallException.NO_WORKER,
-                strangers.isEmpty()
-                        ? "nobody answers for " + name
-                                + ": start `unibus port expose` on its machine; `unibus who` shows what is offered"
-                        : name + " is offered by " + strangers + ", not by "
-                                + members.stream().map(Endpoint::nkey).collect(Collectors.joining(" or "))
-                                + ". Its operator sees all that you send: only if you trust that member, name it with --from");
+    private static String notOffered(String name, TrustedMembers members, List<InstanceInfo> offering) {
+        return members.warnOfStrangers(name, offering).orElse("nobody answers for " + name + ": " + ADVICE.toStart());
     }
 }

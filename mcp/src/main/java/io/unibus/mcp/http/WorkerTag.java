@@ -7,8 +7,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The random name of one exposing process. A call can choose a member but not one of its processes, so each process also offers a
- * service with its tag, and puts the tag before the ids of its sessions. The client's end therefore needs no table.
+ * The random name of one exposing process, which offers a service with its tag and puts the tag before the ids of its sessions. The
+ * client's end therefore needs no table. The id of an instance would not do, since a process begins a new instance daily.
+ *
+ * <p>Released clients call that service, whereas the {@link io.unibus.gateway.port.ProcessTag} of a port is only looked up.
  */
 record WorkerTag(String value) {
     /** The most that a service's name has left after the longest name of a server. */

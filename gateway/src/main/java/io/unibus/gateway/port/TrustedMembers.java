@@ -1,0 +1,77 @@
+package io.unibus.gateway.port;
+
+import io.unibus.client.call.CallRequest;
+import io.unibus.client.call.InstanceInfo;
+import io.unibus.protocol.Endpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The members that may get the calls for a port or an MCP server. Any member may offer any name, so calls go only to those that the user
+ * has named, or else to those that offered the name when this identity first used it. Thread-safe.
+ */
+public final class TrustedMembers {
+    /** A member that changes its node is back within this time, since the pauses between its attempts last up to 3 s. */
+    public static final Duration RECONNECT_TIME = Duration.ofSeconds(5);
+
+    private final boolean areNamedByUser;
+    private final FirstWorkers memory;
+    private volatile List<Endpoint> members;
+
+    /** @param named the members that the user has named; empty to trust on first use */
+    public TrustedMembers(List<Endpoint> named, FirstWorkers memory) {
+        this.areNamedByUser = !named.isEmpty();
+        this.memory = memory;
+        this.members = List.copyOf(named);
+    }
+
+    /** Chooses the members unless they are known. Returns false if the name is new and nobody offers it. */
+    public boolean choose(Supplier<List<InstanceInfo>> offering) {
+        if (members.isEmpty()) {
+            List<Endpoint> first = memory.read();
+            if (first.isEmpty()) {
+                first = offering.get().stream()
+                        .map(InstanceInfo::endpoint)
+                        .distinct()
+                        .toList();
+                if (first.isEmpty()) {
+                    return false;
+                }
+                memory.write(first);
+            }
+            members = first;
+        }
+        return true;
+    }
+
+    public boolean includes(InstanceInfo instance) {
+        return members.contains(instance.endpoint());
+    }
+
+    /** Returns a request that only these members can get. */
+    public CallRequest request(String service) {
+        if (members.isEmpty()) {
+            throw new IllegalStateException("no member is trusted with " + service + " yet: choose them first");
+        }
+        return CallRequest.to(service).from(members.toArray(Endpoint[]::new));
+    }
+
+    /** Returns the warning that other members offer a server; empty if none does. */
+    public Optional<String> warnOfStrangers(String server, List<InstanceInfo> offering) {
+        String strangers = offering.stream()
+                .filter(instance -> !includes(instance))
+                .map(PortService::memberOf)
+                .distinct()
+                .collect(Collectors.joining(" and "));
+        if (strangers.isEmpty() || members.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(server + " is offered by " + strangers + ", not by "
+                + members.stream().map(Endpoint::nkey).collect(Collectors.joining(" or "))
+                + (areNamedByUser ? ", whom --from names" : ", who offered it first")
+                + ". Its operator sees all that you send: only if you trust that member, name it with --from");
+    }
+}

@@ -1,0 +1,51 @@
+package io.unibus.gateway.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.unibus.client.Identity;
+import io.unibus.client.call.InstanceInfo;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class TrustedMembersTest {
+    private final InstanceInfo bob = ofNewMember();
+    private final InstanceInfo carol = ofNewMember();
+
+    @Test
+    void firstUseDecidesAlsoForLaterRuns(@TempDir Path state) {
+        FirstWorkers memory = new FirstWorkers(state.resolve("db.txt"));
+        TrustedMembers first = new TrustedMembers(List.of(), memory);
+        assertThat(first.choose(List::of)).isFalse();
+        assertThatIllegalStateException().isThrownBy(() -> first.request("db"));
+        assertThat(first.choose(() -> List.of(bob))).isTrue();
+
+        TrustedMembers later = new TrustedMembers(List.of(), memory);
+
+        assertThat(later.choose(() -> List.of(carol))).isTrue();
+        assertThat(later.request("db").workers()).containsExactly(bob.endpoint());
+        assertThat(later.warnOfStrangers("db", List.of(bob))).isEmpty();
+        assertThat(later.warnOfStrangers("db", List.of(carol)).orElseThrow())
+                .contains(carol.endpoint().nkey(), "offered it first");
+    }
+
+    @Test
+    void namedMemberWinsAndIsNotRemembered(@TempDir Path state) {
+        FirstWorkers memory = new FirstWorkers(state.resolve("db.txt"));
+        memory.write(List.of(bob.endpoint()));
+        TrustedMembers named = new TrustedMembers(List.of(carol.endpoint()), memory);
+
+        assertThat(named.choose(() -> List.of(bob))).isTrue();
+        assertThat(named.request("db").workers()).containsExactly(carol.endpoint());
+        assertThat(memory.read()).containsExactly(bob.endpoint());
+    }
+
+    private static InstanceInfo ofNewMember() {
+        return new InstanceInfo(
+                "1", Identity.generate(new SecureRandom()).endpoint(), Optional.empty(), List.of(), false);
+    }
+}
