@@ -113,7 +113,7 @@ final class HistorySequencer {
         @Nullable
         RecordMark doubted;
 
-        /** When the leader was last asked for the head with success; at first, a time before all messages. */
+        /** The time of the last answered request for the head; at first, a time before all messages. */
         long askedNanos;
 
         Lane(RoomId room, long firstNanos) {

@@ -31,7 +31,7 @@ import java.util.stream.LongStream;
 final class SimulatedStreams implements QueueStream {
     static final int LONGEST_DELAY_MILLIS = 12_000;
 
-    /** What a replica holds at one moment. */
+    /** The contents of a replica at one moment. */
     record Replica(SortedMap<String, StreamRecord> values, long sequence, HistoryRange log) {
         List<String> keys(String filter) {
             return values.keySet().stream().filter(key -> matches(filter, key)).toList();
