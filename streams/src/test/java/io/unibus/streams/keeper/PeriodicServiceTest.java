@@ -27,9 +27,6 @@ import org.slf4j.helpers.SubstituteLogger;
 final class PeriodicServiceTest {
     private static final Chore PASS = new Chore("the queues", "listed");
     private static final Chore TRIM = new Chore("queue a", "trimmed");
-    private static final Runnable UNAVAILABLE = () -> {
-        throw new StreamUnavailableException("no leader");
-    };
 
     private final Queue<SubstituteLoggingEvent> events = new ConcurrentLinkedQueue<>();
     private final AtomicLong nanos = new AtomicLong();
@@ -45,15 +42,15 @@ final class PeriodicServiceTest {
 
     @Test
     void thirdFailureInARowWarnsOnceWhateverOtherChoresDo() {
-        fail(2, UNAVAILABLE);
+        fail(2, this::unavailable);
         service.attempt(TRIM, () -> {});
-        fail(2, UNAVAILABLE);
+        fail(2, this::unavailable);
         service.attempt(PASS, () -> {});
         assertThat(logged()).isEmpty();
 
-        fail(1, UNAVAILABLE);
+        fail(1, this::unavailable);
         assertThat(logged()).hasSize(1);
-        fail(5, UNAVAILABLE);
+        fail(5, this::unavailable);
         service.attempt(TRIM, () -> {});
 
         assertThat(logged())
@@ -80,7 +77,7 @@ final class PeriodicServiceTest {
         assertThat(keepers.sinceSuccess()).isEmpty();
         service.repeat(PASS, Duration.ofDays(1), () -> {
             runs.release();
-            UNAVAILABLE.run();
+            unavailable();
         });
 
         assertThat(ageAfter(Duration.ofHours(2))).hasHours(2);
@@ -88,14 +85,14 @@ final class PeriodicServiceTest {
 
     @Test
     void failingChoreAgesTheSuccessUntilItSucceedsOrIsGivenUp() throws InterruptedException {
-        fail(1, UNAVAILABLE);
+        fail(1, this::unavailable);
         service.repeat(PASS, service.period(), runs::release);
         assertThat(ageAfter(Duration.ofSeconds(7))).hasSeconds(7);
 
         service.attempt(TRIM, () -> {});
         assertThat(ageAfter(Duration.ofSeconds(7))).isZero();
 
-        fail(1, UNAVAILABLE);
+        fail(1, this::unavailable);
         assertThat(ageAfter(ChoreFailures.RECENT)).isZero();
     }
 
@@ -119,6 +116,10 @@ final class PeriodicServiceTest {
         runs.acquire();
 
         assertThat(count).hasValue(2);
+    }
+
+    private void unavailable() {
+        throw new StreamUnavailableException("no leader");
     }
 
     private void fail(int times, Runnable work) {
