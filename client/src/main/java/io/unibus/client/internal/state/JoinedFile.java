@@ -74,7 +74,7 @@ final class JoinedFile {
     }
 
     private static boolean contains(String lines, RoomId room) {
-        return lines.lines().anyMatch(room.value()::equals);
+        return lines.contains(room.value()) && lines.lines().anyMatch(room.value()::equals);
     }
 
     private static byte[] bytes(String text) {

@@ -1,5 +1,6 @@
 package io.unibus.node.bus.access;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.control.BusAccess;
 import io.unibus.node.control.ControlPlane;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -38,6 +40,9 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
     private static final Duration REMOTE_GRACE = Duration.ofMillis(300);
 
     private static final Duration RETRY = Duration.ofMillis(200);
+    /** A check reads each room of each connection. For so many rooms, the next one waits a millisecond, and at most {@link #RETRY}. */
+    private static final int ROOMS_PER_PAUSE_MILLI = 20;
+
     private static final String LOST_PERMISSIONS = "has lost permissions";
 
     private final PeerConnectionRegistry registry;
@@ -49,9 +54,19 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
     private volatile Optional<ControlPlane> control = Optional.empty();
     private volatile Predicate<String> isEnforced = server -> true;
     private volatile boolean unreadableLogged;
+
+    @GuardedBy("this")
     private Set<Endpoint> changed = new HashSet<>();
+
+    @GuardedBy("this")
     private boolean allChanged;
+
+    @GuardedBy("this")
     private boolean checkIsDue;
+
+    // Used by the worker alone.
+    private long comparedRooms;
+    private long checkedAtNanos;
 
     AccessEnforcer(
             PeerConnectionRegistry registry, ServerRequests servers, GrantReloader reloader, LongSupplier nanoTime) {
@@ -129,6 +144,13 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
     }
 
     private void check() {
+        long pause = Math.min(RETRY.toMillis(), comparedRooms / ROOMS_PER_PAUSE_MILLI);
+        long waited = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - checkedAtNanos);
+        comparedRooms = 0;
+        if (pause > 0 && waited < pause) {
+            worker.after(pause - waited, this::check);
+            return;
+        }
         Set<Endpoint> endpoints = takeChanged();
         Set<Endpoint> undecided = new HashSet<>(endpoints);
         try {
@@ -140,6 +162,7 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
         } catch (StoreException e) { // the others cannot be read now either
             log.debug("the access of {} endpoints cannot be read now: {}", undecided.size(), e.getMessage());
         } finally {
+            checkedAtNanos = nanoTime.getAsLong();
             if (!undecided.isEmpty()) {
                 scheduleCheck(undecided, false, RETRY);
             }
@@ -168,6 +191,7 @@ final class AccessEnforcer implements AccessListener, AutoCloseable {
     private void compare(List<PeerConnection> connections, BusAccess access) {
         for (PeerConnection connection : connections) {
             Set<GrantedRoom> held = connection.granted().orElse(Set.of());
+            comparedRooms += held.size();
             PeerConnection.Effect effect = connection.compare(access, nanoTime.getAsLong());
             if (connection.isLocal() && effect == PeerConnection.Effect.LOSS) {
                 kick(connection, LOST_PERMISSIONS);
