@@ -128,12 +128,19 @@ final class LinkGroup implements BusLink {
 
     @Override
     public void requestRooms(List<RoomId> rooms) {
-        List<RoomId> fresh = rooms.stream()
-                .filter(room -> deniedOnFirst.remove(room)
-                        && !isAwaitedOnFirst(room)
-                        && histories.carrierOf(room).isEmpty())
+        List<RoomId> denied = rooms.stream().filter(deniedOnFirst::remove).toList();
+        List<RoomId> fresh = denied.stream()
+                .filter(room ->
+                        !isAwaitedOnFirst(room) && histories.carrierOf(room).isEmpty())
                 .toList();
-        Set<RoomId> placed = !fresh.isEmpty() && wantsLogin(fresh.size()) ? place(fresh) : Set.of();
+        if (!fresh.isEmpty() && wantsLogin(fresh.size())) {
+            tryPlace(fresh);
+        }
+        // A repeated denial can be that of a room which an earlier call has placed.
+        Set<RoomId> placed = denied.stream()
+                .filter(room -> histories.carrierOf(room).isPresent())
+                .collect(Collectors.toSet());
+        placed.forEach(room -> first.unsubscribe(BusSubjects.logged(room)));
         Map<BusLink, List<RoomId>> requests =
                 rooms.stream().filter(room -> !placed.contains(room)).collect(Collectors.groupingBy(this::deniedLink));
         requests.getOrDefault(first, List.of()).stream()
@@ -160,8 +167,7 @@ final class LinkGroup implements BusLink {
                 && loginFailedAt.stream().noneMatch(at -> now - at < PERIOD.toNanos());
     }
 
-    /** Returns the rooms that have got a carrier. */
-    private Set<RoomId> place(List<RoomId> rooms) {
+    private void tryPlace(List<RoomId> rooms) {
         try {
             histories.place(rooms);
         } catch (IOException e) {
@@ -170,11 +176,6 @@ final class LinkGroup implements BusLink {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        Set<RoomId> placed = rooms.stream()
-                .filter(room -> histories.carrierOf(room).isPresent())
-                .collect(Collectors.toSet());
-        placed.forEach(room -> first.unsubscribe(BusSubjects.logged(room)));
-        return placed;
     }
 
     /** Returns the connection that needs a room. One whose history is granted was denied for its calls. */
