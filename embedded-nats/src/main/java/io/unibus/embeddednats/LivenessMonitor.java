@@ -60,7 +60,8 @@ final class LivenessMonitor implements AutoCloseable {
         if (closed) {
             return;
         }
-        if (result.outcome() == Outcome.READY) {
+        // A reload refuses the logins that it meets, and a server that refuses does not hang.
+        if (result.outcome() == Outcome.READY || result.outcome() == Outcome.LOGIN_REFUSED) {
             if (failures >= FAILURES_IN_A_ROW) {
                 log.info("nats-server answers again");
             }

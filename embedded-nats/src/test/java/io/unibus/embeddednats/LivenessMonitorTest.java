@@ -34,6 +34,16 @@ class LivenessMonitorTest {
     }
 
     @Test
+    void aLoginThatAReloadRefusesIsAnAnswer() {
+        ready("NME");
+
+        check(Outcome.LOGIN_REFUSED);
+        check(Outcome.LOGIN_REFUSED);
+
+        assertThat(lifecycle.isAnswering()).isTrue();
+    }
+
+    @Test
     void oneAnswerIsEnough() {
         ready("NME");
         check(Outcome.NOT_YET);
