@@ -653,7 +653,6 @@
             <configuration>
               <systemPropertyVariables>
                 <unibus.bot.kills>5</unibus.bot.kills>
-                <unibus.failovers>3</unibus.failovers>
                 <unibus.kill.rounds>6</unibus.kill.rounds>
                 <unibus.load.seconds>8</unibus.load.seconds>
                 <unibus.migration.kills>4</unibus.migration.kills>

@@ -52,6 +52,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Both ends of a TCP port, on the clients of the fault suite. -->
+    <dependency>
+      <groupId>io.unibus</groupId>
+      <artifactId>unibus-gateway</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- To look into the file of a node that has stopped. -->
     <dependency>
       <groupId>io.unibus</groupId>

@@ -9,9 +9,7 @@ import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.UserRole;
-import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
@@ -23,7 +21,7 @@ final class AllowlistClient implements Runnable {
     private static final int ROUNDS_BEFORE = 8;
 
     private final ClusterClient admin;
-    private final List<URI> nodes;
+    private final Cluster cluster;
     private final UserLedger users;
     private final History history;
     private final Duration askAfterwards;
@@ -34,7 +32,7 @@ final class AllowlistClient implements Runnable {
     /** @param askAfterwards how long a revoked user still asks; longer than it may be admitted */
     AllowlistClient(
             ClusterClient admin,
-            List<URI> nodes,
+            Cluster cluster,
             UserLedger users,
             History history,
             Duration askAfterwards,
@@ -42,7 +40,7 @@ final class AllowlistClient implements Runnable {
             Random random,
             BooleanSupplier goesOn) {
         this.admin = admin;
-        this.nodes = List.copyOf(nodes);
+        this.cluster = cluster;
         this.users = users;
         this.history = history;
         this.askAfterwards = askAfterwards;
@@ -56,7 +54,7 @@ final class AllowlistClient implements Runnable {
         while (goesOn.getAsBoolean()) {
             Identity identity = Identity.generate(Randoms.secure(random));
             if (add(identity.endpoint())) {
-                ClusterClient user = new ClusterClient(nodes, identity, 1, Duration.ZERO, history);
+                ClusterClient user = new ClusterClient(cluster, identity, 1, Duration.ZERO, history);
                 for (int i = 0; i < ROUNDS_BEFORE; i++) {
                     askEveryNode(user);
                 }
@@ -118,7 +116,7 @@ final class AllowlistClient implements Runnable {
 
     /** Asks each node once. The history keeps the answers for the judge, refusals too. */
     private void askEveryNode(ClusterClient user) {
-        for (int node = 1; node <= nodes.size(); node++) {
+        for (int node = 1; node <= cluster.size(); node++) {
             try {
                 user.askOnce(node, "decision", user.caller(), client -> client.roomsOf(user.caller()));
             } catch (ClientException e) {

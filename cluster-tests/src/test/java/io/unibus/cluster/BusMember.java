@@ -4,12 +4,15 @@ import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.ErrorListener;
+import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.unibus.client.Identity;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.GrantRequest;
+import io.unibus.protocol.RoomId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +51,14 @@ final class BusMember implements AutoCloseable {
     /** Begins to log in to one server over TLS. */
     static BusMember of(String url, Identity identity, SSLContext trust) {
         return begin(persistent(optionsOf(url, identity).sslContext(trust)));
+    }
+
+    /** Begins to log in to a node with TLS, for only these rooms. It never moves to another node. */
+    static BusMember pinnedTo(ClusterNode node, Identity identity, List<RoomId> rooms) {
+        return begin(persistent(optionsOf("tls://" + node.nats(), identity))
+                .sslContext(node.trust().orElseThrow())
+                .token(GrantRequest.loginToken(rooms).toCharArray())
+                .ignoreDiscoveredServers());
     }
 
     private static Options.Builder optionsOf(String url, Identity identity) {
@@ -145,7 +156,7 @@ final class BusMember implements AutoCloseable {
      * Publishes a text with the text itself as the message's id, so that a history stores it only once, and with a
      * subject for the answer. The caller does not learn whether it was sent, and has to repeat it.
      */
-    void publishOnce(String subject, String reply, String text) {
+    void publishOnce(String subject, @Nullable String reply, String text) {
         Headers headers = new Headers();
         headers.put("Nats-Msg-Id", text);
         try {
@@ -166,8 +177,13 @@ final class BusMember implements AutoCloseable {
      * Passes the bytes of each message on a subject to a listener. Returns when the server knows of the subscription.
      */
     void listen(String subject, Consumer<byte[]> listener) {
+        onMessage(subject, message -> listener.accept(message.getData()));
+    }
+
+    /** Passes each message on a subject to a listener, with its headers. Returns when the server knows of the subscription. */
+    void onMessage(String subject, Consumer<Message> listener) {
         Connection present = connected();
-        present.createDispatcher(message -> listener.accept(message.getData())).subscribe(subject);
+        present.createDispatcher(listener::accept).subscribe(subject);
         try {
             present.flush(FLUSH_LIMIT);
         } catch (TimeoutException e) {

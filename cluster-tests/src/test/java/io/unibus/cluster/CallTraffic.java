@@ -39,16 +39,15 @@ final class CallTraffic implements PeerTraffic {
     }
 
     @Override
-    public boolean attempt(int peer, String text) {
+    public void attempt(int peer, String text) {
         CallRequest request =
                 CallRequest.to("spell-" + (peer + 1) % rooms.size()).text(text).timeout(DEADLINE);
         try {
             assertThat(rooms.get(peer).request(request).text()).isEqualTo(text);
             ends.put(text, CallException.Ran.YES);
-            return true;
         } catch (CallException e) {
             ends.put(text, e.ran());
-            return false;
+            throw new SetbackException("call " + text, e);
         }
     }
 

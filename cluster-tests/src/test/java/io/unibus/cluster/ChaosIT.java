@@ -46,7 +46,7 @@ final class ChaosIT {
 
     @Test
     void nothingIsLostAndNobodyIsWronglyAdmitted() {
-        FaultStage stage = FaultStage.start(scenario, NODES);
+        FaultStage stage = FaultStage.start(() -> scenario.aCluster().withNodes(NODES));
         try (Workload workload = Workload.on(stage.cluster(), CLIENTS, random).withRaces()) {
             long deadline = System.nanoTime() + Settings.chaos().toNanos();
             while (System.nanoTime() - deadline < 0) {

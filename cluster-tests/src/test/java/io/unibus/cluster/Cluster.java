@@ -2,7 +2,13 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.internal.http.AuthorityFile;
+import io.unibus.protocol.AddUserRequest;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Handle;
+import io.unibus.protocol.UserRole;
 import io.unibus.store.records.Bucket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,6 +25,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
 
 /** Several nodes that form one cluster. {@link Scenario#aCluster} makes it; the scenario also ends its nodes. */
 final class Cluster {
@@ -26,6 +33,8 @@ final class Cluster {
     static final Duration RECOVERY_LIMIT = Duration.ofSeconds(60);
 
     private static final Duration REPLICAS_LIMIT = Duration.ofSeconds(90);
+    private static final Duration COMMAND_LIMIT = Duration.ofMinutes(2);
+    private static final String AUTHORITY = "cluster-ca.pem";
     private static final int BUCKETS = 5;
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -48,6 +57,7 @@ final class Cluster {
         private final Map<String, String> environment = new LinkedHashMap<>();
         private int size = 3;
         private boolean partitions;
+        private boolean secured;
 
         Builder(Scenario scenario) {
             this.scenario = scenario;
@@ -61,6 +71,12 @@ final class Cluster {
         /** Lets the test cut the paths between the nodes. Skips the test where that cannot be done. */
         Builder withPartitions() {
             partitions = true;
+            return this;
+        }
+
+        /** Sets {@code --bus-auth enforce} and {@code --tls auto}, as {@code unibus init} does. */
+        Builder secured() {
+            secured = true;
             return this;
         }
 
@@ -99,8 +115,22 @@ final class Cluster {
                 environment.forEach(node::environment);
                 nodes.add(node);
             }
+            if (secured) {
+                SSLContext trust = AuthorityFile.trust(writeAuthority(key));
+                nodes.forEach(node -> node.secure(trust));
+            }
             ServerErrors.ofClusters().forEach(scenario::expectError);
             return new Cluster(scenario, network, key, nodes);
+        }
+
+        private Path writeAuthority(Path key) {
+            Unibus.Result printed = scenario.unibus().run("ca", "--cluster-key", key.toString());
+            assertThat(printed.exitCode()).as(printed.errors()).isZero();
+            try {
+                return Files.writeString(scenario.directory(AUTHORITY), printed.output());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
 
         private NamespaceNetwork namespaces(LoopbackNetwork loopback) {
@@ -152,6 +182,15 @@ final class Cluster {
     /** Returns the file with the secret that the nodes share. */
     Path key() {
         return key;
+    }
+
+    /** Returns the file with the CA certificate of a {@linkplain Builder#secured secured} cluster. */
+    Path authority() {
+        return scenario.directory(AUTHORITY);
+    }
+
+    boolean isSecured() {
+        return node(1).trust().isPresent();
     }
 
     int size() {
@@ -222,10 +261,12 @@ final class Cluster {
 
     /** Waits until the other nodes have current replicas of all buckets and histories, so that they can do without a node. */
     void awaitSafeToStop(ClusterNode node) {
-        Await.until("the others to be able to do without " + node, REPLICAS_LIMIT, () -> {
-            Await.pause(POLL);
+        Retries.value("the others to be able to do without " + node, () -> {
             Http.Answer answer = Http.get(node.hostUrl(), "/nodes/" + node.name() + "/safe-to-stop");
-            return answer.status() == 200 && answer.json().strings("reasons").isEmpty();
+            if (answer.status() != 200 || !answer.json().strings("reasons").isEmpty()) {
+                throw new SetbackException(answer.toString());
+            }
+            return answer;
         });
     }
 
@@ -266,23 +307,51 @@ final class Cluster {
     void addAdmin(Endpoint endpoint) {
         ClusterNode node =
                 nodes.stream().filter(ClusterNode::isRunning).findFirst().orElseThrow();
-        Unibus.Result added = on(
+        operate(
                 node,
                 "user",
                 "add",
                 endpoint.nkey(),
                 "--handle",
                 "admin-" + endpoint.nkey().substring(50),
-                "--admin",
-                "--data-dir",
-                node.dataDirectory().toString());
-        assertThat(added.exitCode()).as(added.errors()).isZero();
+                "--admin");
+    }
+
+    /** Adds users who are no admins, and waits until all nodes serve them. */
+    void addMembers(Identity admin, List<Identity> members) {
+        awaitKnown(admin);
+        ControlPlaneClient client = node(1).client(admin);
+        for (Identity member : members) {
+            Handle handle = new Handle("member-" + member.endpoint().nkey().substring(48));
+            Retries.change(
+                    "the addition of " + handle,
+                    "user-exists",
+                    () -> client.addUser(new AddUserRequest(member.endpoint(), handle, UserRole.MEMBER)));
+        }
+        awaitKnown(members.get(members.size() - 1)); // nodes apply the additions in their order
+    }
+
+    /** Waits until all nodes serve a user. */
+    void awaitKnown(Identity user) {
+        nodes.forEach(node -> Await.until("a new user to be known at " + node, RECOVERY_LIMIT, () -> node.knows(user)));
+    }
+
+    /** Runs an operator's command with the data directory of a node, requires its success, and returns its output. */
+    String operate(ClusterNode node, String... arguments) {
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.add("--data-dir=" + node.dataDirectory());
+        Unibus.Result result = on(node, command.toArray(String[]::new));
+        assertThat(result.exitCode())
+                .as("%s: %s%s", command, result.output(), result.errors())
+                .isZero();
+        return result.output();
     }
 
     /** Runs {@code bin/unibus} on the host of that node. */
     Unibus.Result on(ClusterNode node, String... arguments) {
         ProcessBuilder builder = scenario.unibus().builder(List.of(arguments));
         builder.command().addAll(0, node.here());
-        return scenario.unibus().run(builder, Duration.ofSeconds(30));
+        builder.environment().put("UNIBUS_JAR", node.jar().toString());
+        return scenario.unibus().run(builder, COMMAND_LIMIT);
     }
 }

@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
+import io.unibus.client.ImpatientClients;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
@@ -12,7 +13,9 @@ import io.unibus.protocol.RoomKey;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import javax.net.ssl.SSLContext;
 
 /**
  * A client with one identity that can ask any node. When a node cannot answer, or says that it did nothing, the client
@@ -39,15 +42,26 @@ final class ClusterClient {
      * @param patience how long a request is repeated
      */
     ClusterClient(List<URI> nodes, Identity identity, int first, Duration patience, History history) {
-        this(nodes, identity, first, patience, history, 1);
+        this(nodes, Optional.empty(), identity, first, patience, history, 1);
+    }
+
+    /** Makes a client of all nodes of a cluster, with or without TLS. */
+    ClusterClient(Cluster cluster, Identity identity, int first, Duration patience, History history) {
+        this(cluster.urls(), cluster.node(1).trust(), identity, first, patience, history, 1);
     }
 
     private ClusterClient(
-            List<URI> nodes, Identity identity, int first, Duration patience, History history, int offset) {
+            List<URI> nodes,
+            Optional<SSLContext> trust,
+            Identity identity,
+            int first,
+            Duration patience,
+            History history,
+            int offset) {
         this.offset = offset;
         this.identity = identity;
         this.nodes = nodes.stream()
-                .map(url -> ControlPlaneClient.of(url, identity, CONNECT_LIMIT, REQUEST_LIMIT))
+                .map(url -> ImpatientClients.of(url, identity, trust, CONNECT_LIMIT, REQUEST_LIMIT))
                 .toList();
         this.history = history;
         this.patience = patience;
@@ -56,7 +70,7 @@ final class ClusterClient {
 
     /** Returns a client that asks only this node, and repeats nothing. */
     static ClusterClient ofOne(ClusterNode node, Identity identity, History history) {
-        return new ClusterClient(List.of(node.url()), identity, 1, Duration.ZERO, history, node.number());
+        return new ClusterClient(List.of(node.url()), node.trust(), identity, 1, Duration.ZERO, history, node.number());
     }
 
     Endpoint caller() {
@@ -117,6 +131,9 @@ final class ClusterClient {
             return result;
         } catch (ClientException e) {
             record(node, name, about, begin, 0, answerOf(e));
+            if (answerOf(e).equals(Operation.OTHER_TIME)) { // the judge checks that the node's clock was wrong
+                throw new ProblemException(UNAVAILABLE, "signature-outdated", e.toString());
+            }
             throw e;
         }
     }

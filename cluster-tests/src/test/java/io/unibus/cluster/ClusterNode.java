@@ -2,6 +2,9 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.unibus.client.ControlPlaneClient;
+import io.unibus.client.Identity;
+import io.unibus.client.ProblemException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** One host of a {@link Cluster}, on which a node runs, dies and is started again. One thread at a time changes it. */
@@ -26,6 +30,8 @@ final class ClusterNode {
     private final List<Proc> paused = new ArrayList<>();
     private final List<NodeProcess> lives = new ArrayList<>();
     private List<String> shell = List.of();
+    private Optional<SSLContext> trust = Optional.empty();
+    private Path jar = Unibus.jar();
     private volatile @Nullable NodeProcess process;
 
     ClusterNode(Scenario scenario, ClusterNetwork network, int number) {
@@ -36,8 +42,48 @@ final class ClusterNode {
         option("--cluster", network.clusterAddress(number));
         option("--store", "kv");
         if (network.adminUrl(number).isPresent()) {
-            option("--admin", network.host(number) + ":" + ClusterNetwork.ADMIN_PORT);
+            addAdminListener();
         }
+    }
+
+    private void addAdminListener() {
+        option("--admin", network.host(number) + ":" + ClusterNetwork.ADMIN_PORT);
+    }
+
+    /** Sets the authentication and TLS of {@code unibus init}, before the first start. */
+    void secure(SSLContext authority) {
+        trust = Optional.of(authority);
+        option("--bus-auth", "enforce").option("--tls", "auto").addAdminListener();
+    }
+
+    /** Returns what its clients trust; empty without TLS. */
+    Optional<SSLContext> trust() {
+        return trust;
+    }
+
+    /** Returns a client that asks only this node. */
+    ControlPlaneClient client(Identity identity) {
+        return ControlPlaneClient.of(url(), identity, trust);
+    }
+
+    /** Returns whether the node serves a user now. */
+    boolean knows(Identity identity) {
+        try {
+            client(identity).roomsOf(identity.endpoint());
+            return true;
+        } catch (ProblemException e) {
+            return false;
+        }
+    }
+
+    /** Sets the jar of this host: for its commands at once, and for its node from the next start on. */
+    ClusterNode install(Path installed) {
+        jar = installed;
+        return this;
+    }
+
+    Path jar() {
+        return jar;
     }
 
     int number() {
@@ -50,12 +96,15 @@ final class ClusterNode {
 
     /** Returns the URL of its HTTP, which stays the same when the node is started again. */
     URI url() {
-        return network.url(number);
+        URI plain = network.url(number);
+        return trust.isPresent() ? URI.create("https://" + plain.getAuthority()) : plain;
     }
 
     /** Returns the URL at which the test counts as the node's host, and so may read status and metrics. */
     URI hostUrl() {
-        return network.adminUrl(number).orElseGet(this::url);
+        return trust.isPresent()
+                ? URI.create("http://" + url().getHost() + ":" + ClusterNetwork.ADMIN_PORT)
+                : network.adminUrl(number).orElseGet(this::url);
     }
 
     /**
@@ -105,6 +154,7 @@ final class ClusterNode {
         NodeProcess.Builder builder = scenario.aNode()
                 .in(dataDirectory())
                 .named(name())
+                .environment("UNIBUS_JAR", jar.toString())
                 .through(Stream.concat(here().stream(), shell.stream()).toList())
                 .http(network.host(number) + ":" + ClusterNetwork.HTTP_PORT)
                 .nats(network.host(number) + ":" + ClusterNetwork.NATS_PORT);
@@ -131,7 +181,7 @@ final class ClusterNode {
 
     /** Returns whether the node says that it is ready now. */
     boolean isReady() {
-        return Http.isReady(url());
+        return Http.isReady(trust.isPresent() ? hostUrl() : url());
     }
 
     /** Returns what the node has written to standard error since its first start. */

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Base64;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Logs in to an account of the nodes, with the key that HKDF-SHA256 (RFC 5869) derives from the cluster key. */
@@ -23,6 +24,7 @@ final class ControlLogin implements AuthHandler {
     private static final String LABEL = "unibus nkey user ";
 
     private static final Duration RECONNECT_WAIT = Duration.ofMillis(20);
+    private static final Duration TLS_LOGIN_LIMIT = Duration.ofSeconds(10);
     private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
 
     private final NKey pair;
@@ -44,27 +46,39 @@ final class ControlLogin implements AuthHandler {
         return to(address, clusterKey, "HISTORY");
     }
 
+    /** Connects to the account that holds the histories of rooms, over TLS. */
+    static Connection toHistory(String address, Path clusterKey, SSLContext trust) {
+        return to(
+                Options.builder().server("tls://" + address).sslContext(trust).connectionTimeout(TLS_LOGIN_LIMIT),
+                address,
+                clusterKey,
+                "HISTORY");
+    }
+
     /** Connects to the system account, in which each server reports on itself. */
     static Connection toSystem(String address, Path clusterKey) {
         return to(address, clusterKey, "SYS");
     }
 
     private static Connection to(String address, Path clusterKey, String account) {
+        return to(Options.builder().server("nats://" + address), address, clusterKey, account);
+    }
+
+    private static Connection to(Options.Builder server, String address, Path clusterKey, String account) {
         try {
             String line = Files.readString(clusterKey).strip();
             byte[] key = Base64.getUrlDecoder().decode(line.substring(line.indexOf(':') + 1));
             byte[] seed = hmac(
                     hmac(new byte[key.length], key), (LABEL + account + '\u0001').getBytes(StandardCharsets.UTF_8));
-            return Nats.connect(Options.builder()
-                    .server("nats://" + address)
-                    .authHandler(new ControlLogin(NKey.fromSeed(NKeyText.encodeSeed(NKeyText.Kind.USER, seed))))
-                    .maxReconnects(-1)
-                    .reconnectWait(RECONNECT_WAIT)
-                    .reconnectBufferSize(0) // what cannot be sent now must not be sent later
-                    .pingInterval(PING_INTERVAL)
-                    .reportNoResponders()
-                    .errorListener(new ErrorListener() {})
-                    .build());
+            return Nats.connect(
+                    server.authHandler(new ControlLogin(NKey.fromSeed(NKeyText.encodeSeed(NKeyText.Kind.USER, seed))))
+                            .maxReconnects(-1)
+                            .reconnectWait(RECONNECT_WAIT)
+                            .reconnectBufferSize(0) // what cannot be sent now must not be sent later
+                            .pingInterval(PING_INTERVAL)
+                            .reportNoResponders()
+                            .errorListener(new ErrorListener() {})
+                            .build());
         } catch (IOException | GeneralSecurityException e) {
             throw new AssertionError("no login at " + address, e);
         } catch (InterruptedException e) {

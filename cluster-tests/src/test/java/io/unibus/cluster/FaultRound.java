@@ -31,6 +31,7 @@ final class FaultRound {
      * @param meanwhile the action while the fault lasts
      */
     Fault run(Runnable meanwhile) {
+        Timeline.print("causing " + kind + " of " + victims);
         long begin = System.nanoTime();
         victims.forEach(victim -> kind.strike(cluster, victim));
         long struck = System.nanoTime();
@@ -42,6 +43,7 @@ final class FaultRound {
         if (!kind.sparesData()) {
             cluster.awaitReplicas(cluster.size());
         }
+        Timeline.print("recovered from " + kind);
         return new Fault(kind.toString(), numbers(victims), withoutQuorum(), begin, struck, healing, System.nanoTime());
     }
 

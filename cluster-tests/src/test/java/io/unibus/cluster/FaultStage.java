@@ -2,6 +2,7 @@ package io.unibus.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Assumptions;
 import org.opentest4j.TestAbortedException;
 
@@ -11,7 +12,7 @@ import org.opentest4j.TestAbortedException;
  * @param obstacles the reasons why other kinds are left out
  */
 record FaultStage(Cluster cluster, List<FaultKind> kinds, List<String> obstacles) {
-    static FaultStage start(Scenario scenario, int nodes) {
+    static FaultStage start(Supplier<Cluster.Builder> options) {
         List<FaultKind> kinds = new ArrayList<>(Settings.chaosKinds());
         List<String> obstacles = new ArrayList<>();
         String noFaketime = Command.problemOf(List.of("faketime", "--version"));
@@ -20,19 +21,12 @@ record FaultStage(Cluster cluster, List<FaultKind> kinds, List<String> obstacles
         }
         Cluster cluster;
         try {
-            cluster = scenario.aCluster()
-                    .withNodes(nodes)
-                    .with("--history-streams", "0")
-                    .withPartitions()
-                    .start();
+            cluster = options.get().withPartitions().start();
         } catch (TestAbortedException e) {
             if (kinds.removeIf(FaultKind::isOfNetwork)) {
                 obstacles.add("no partitions, because " + e.getMessage());
             }
-            cluster = scenario.aCluster()
-                    .withNodes(nodes)
-                    .with("--history-streams", "0")
-                    .start();
+            cluster = options.get().start();
         }
         return new FaultStage(cluster.awaitReady(), List.copyOf(kinds), List.copyOf(obstacles));
     }

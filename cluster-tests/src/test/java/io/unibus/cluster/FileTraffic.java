@@ -35,7 +35,7 @@ final class FileTraffic implements PeerTraffic {
     }
 
     @Override
-    public boolean attempt(int peer, String text) {
+    public void attempt(int peer, String text) {
         RoomFiles files = rooms.get(peer).files();
         boolean stays = text.hashCode() % 4 == 0;
         String id = files.put(
@@ -48,7 +48,6 @@ final class FileTraffic implements PeerTraffic {
             files.delete(id);
             deleted.add(id);
         }
-        return true;
     }
 
     @Override

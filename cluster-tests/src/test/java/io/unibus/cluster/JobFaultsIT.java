@@ -175,7 +175,7 @@ final class JobFaultsIT {
         ControlPlaneClient.of(cluster.node(1).url(), admin)
                 .addUser(new AddUserRequest(identity.endpoint(), new Handle(name), UserRole.MEMBER));
         for (ClusterNode node : cluster.nodes()) {
-            Await.until(name + " to be known at " + node, LIMIT, () -> ClientFailoverIT.isKnown(node, identity));
+            Await.until(name + " to be known at " + node, LIMIT, () -> node.knows(identity));
         }
         return identity.endpoint();
     }

@@ -3,9 +3,7 @@ package io.unibus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
-import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.UnibusClient;
-import io.unibus.client.UnreachableException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
@@ -13,7 +11,6 @@ import io.unibus.client.job.JobRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -54,18 +51,13 @@ final class JobTraffic implements PeerTraffic {
     }
 
     @Override
-    public boolean attempt(int peer, String text) {
+    public void attempt(int peer, String text) {
         JobRequest request =
                 JobRequest.to(SERVICE).text(text).key(text).lease(LEASE).attempts(ATTEMPTS);
-        JobHandle job = Await.value("job " + text + " to be accepted", PeerWorkload.LIMIT, () -> {
-            try {
-                return Optional.of(rooms.get(peer).jobs().submit(request));
-            } catch (OutcomeUnknownException | UnreachableException e) {
-                return Optional.empty(); // the key makes it safe to submit again
-            }
-        });
+        // The key makes it safe to submit again.
+        JobHandle job = Retries.value(
+                "job " + text + " to be accepted", () -> rooms.get(peer).jobs().submit(request));
         results.put(job.id(), job.await(PeerWorkload.LIMIT).text());
-        return true;
     }
 
     @Override

@@ -89,11 +89,22 @@ final class Judge {
     List<String> groundlessRefusals(Set<Endpoint> soleWriters) {
         return history.operations().stream()
                 .filter(operation -> !operation.isOk() && !operation.isUnavailable())
+                .filter(operation -> !isDueToWrongClock(operation))
                 .filter(operation -> soleWriters.contains(operation.caller())
+                        || operation.answer().equals(Operation.OTHER_TIME)
                         || (operation.name().equals("create")
                                 && operation.answer().equals("409 room-exists")))
                 .map(operation -> "refused without a reason: " + operation + before(operation))
                 .toList();
+    }
+
+    private boolean isDueToWrongClock(Operation operation) {
+        return operation.answer().equals(Operation.OTHER_TIME)
+                && history.faults().stream()
+                        .anyMatch(fault -> fault.kind().equals(FaultKind.WRONG_CLOCK.name())
+                                && fault.nodes().contains(operation.node())
+                                && operation.end() - fault.begin() > 0
+                                && operation.begin() - fault.recovered() < 0);
     }
 
     private String before(Operation operation) {

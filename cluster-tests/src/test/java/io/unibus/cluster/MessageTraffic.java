@@ -9,20 +9,33 @@ import io.unibus.client.RawHistory;
 import io.unibus.client.Receipt;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.RoomId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Messages in a room with history. Each is stored once, in its sender's order, and all peers read them in one order. */
 final class MessageTraffic implements PeerTraffic {
     /** The messages that a peer has on their way at once. */
     private static final int BURST = 3;
 
-    private record Speaker(BusRoom room, Queue<String> said, Queue<String> heard) {}
+    /** The time between further messages while a burst waits, so that some are published in each phase of a failover. */
+    private static final Duration PAUSE_IN_OUTAGE = Duration.ofMillis(400);
+
+    private static final int MAX_WAITING = 30;
+
+    private record Speaker(BusRoom room, Queue<String> said, Queue<String> heard) {
+        CompletableFuture<Receipt> say(String text) {
+            said.add(text);
+            return room.publish(text);
+        }
+    }
 
     private final List<Speaker> speakers;
     private List<String> storedIds = List.of();
@@ -35,26 +48,38 @@ final class MessageTraffic implements PeerTraffic {
         List<Speaker> speakers = new ArrayList<>();
         for (BusRoom room : rooms) {
             Queue<String> heard = new ConcurrentLinkedQueue<>();
-            room.subscribe(From.beginning(), message -> heard.add(message.text()));
+            room.subscribe(
+                    speakers.size() % 2 == 0 ? From.beginning() : From.now(), message -> heard.add(message.text()));
             speakers.add(new Speaker(room, new ConcurrentLinkedQueue<>(), heard));
         }
         return new MessageTraffic(speakers);
     }
 
     @Override
-    public boolean attempt(int peer, String text) throws Exception {
+    public void attempt(int peer, String text) throws Exception {
         Speaker speaker = speakers.get(peer);
         List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
         for (int i = 0; i < BURST; i++) {
-            speaker.said().add(text + "." + i);
-            receipts.add(speaker.room().publish(text + "." + i));
+            receipts.add(speaker.say(text + "." + i));
+        }
+        while (receipts.size() < MAX_WAITING && !isDoneSoon(receipts.get(0))) {
+            receipts.add(speaker.say(text + "." + receipts.size()));
         }
         for (CompletableFuture<Receipt> receipt : receipts) {
             assertThat(receipt.get(PeerWorkload.LIMIT.toSeconds(), TimeUnit.SECONDS)
                             .isStored())
                     .isTrue();
         }
-        return true;
+    }
+
+    private static boolean isDoneSoon(CompletableFuture<Receipt> receipt)
+            throws ExecutionException, InterruptedException {
+        try {
+            receipt.get(PAUSE_IN_OUTAGE.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        }
     }
 
     @Override

@@ -43,6 +43,10 @@ final class NodeView implements RoomView {
         identities.forEach(identity -> clients.put(identity.endpoint(), ControlPlaneClient.of(node, identity)));
     }
 
+    NodeView(ClusterNode node, Collection<Identity> identities) {
+        identities.forEach(identity -> clients.put(identity.endpoint(), node.client(identity)));
+    }
+
     @Override
     public Optional<Found> room(RoomId id, Collection<Endpoint> candidates) {
         List<ControlPlaneClient> asking =

@@ -15,6 +15,7 @@ record Operation(
     static final String OK = "ok";
     static final String UNREACHABLE = "unreachable";
     static final String UNANSWERED = "unanswered";
+    static final String OTHER_TIME = "401 signature-outdated";
 
     boolean isOk() {
         return answer.equals(OK);

@@ -7,43 +7,54 @@ import io.unibus.client.RawHistory;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
 import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Peers with the client library, which store messages, call each other and work on jobs until they are told to stop. One
- * peer begins at the bus port of each node, and one more uses {@code /bus}. Closed by whoever made it.
+ * Peers with the client library, which do work of every kind until they are told to stop. They are no admins.
+ * Two use the bus port and two {@code /bus}, and one of each two has a state directory. Closed by whoever made it.
  *
- * <p>A new kind of work is a {@link PeerTraffic}, listed in {@link #begin}.
+ * <p>A new kind of work is a {@link PeerTraffic}, listed in {@link #prepare}.
  */
 final class PeerWorkload implements AutoCloseable {
     /** The time within which work must succeed while a majority of the nodes is healthy. */
     static final Duration LIMIT = Duration.ofSeconds(90);
 
-    private static final RoomPolicy KEPT =
-            RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(24), 256L << 20));
+    static final int PEERS = 4;
+
+    /** The first of the peers that use {@code /bus}. */
+    static final int FIRST_ON_WEBSOCKET = 2;
+
+    /** Is too large to share a stream. */
+    static final RoomPolicy KEPT = RoomPolicy.DEFAULT.withHistory(new HistoryPolicy(Duration.ofHours(24), 256L << 20));
 
     /** Is small enough to share a stream, which it does with {@code --history-streams 0}. */
-    private static final RoomPolicy SHARED = KEPT.withHistory(new HistoryPolicy(Duration.ofHours(24), 64L << 20));
+    static final RoomPolicy SHARED = KEPT.withHistory(new HistoryPolicy(Duration.ofHours(24), 64L << 20));
 
     private final Cluster cluster;
+    private final Identity admin;
     private final List<Identity> identities;
     private final List<UnibusClient> clients = new ArrayList<>();
-    private final List<PeerTraffic> kinds = new ArrayList<>();
-    /** For each peer and kind, the {@link System#nanoTime} at which its latest success began. */
-    private final Map<String, Long> successes = new ConcurrentSkipListMap<>();
+    private final Path state;
+    private final Map<String, PeerTraffic> kinds = new LinkedHashMap<>();
+    /** For each kind, the loops of all peers. */
+    private final List<List<TrafficLoop>> loops = new ArrayList<>();
 
     /** The address to which each peer has connected last. */
     private final Map<Integer, String> servers = new ConcurrentHashMap<>();
@@ -51,44 +62,93 @@ final class PeerWorkload implements AutoCloseable {
     private final Workers workers = new Workers();
     private volatile boolean stopped;
 
-    PeerWorkload(Cluster cluster, Random random) {
+    /** @param state a directory for what the peers store */
+    PeerWorkload(Cluster cluster, Path state, Random random) {
         this.cluster = cluster;
+        this.state = state;
+        this.admin = Identity.generate(Randoms.secure(random));
         this.identities = Stream.generate(() -> Identity.generate(Randoms.secure(random)))
-                .limit(cluster.size() + 1L)
+                .limit(PEERS)
                 .toList();
     }
 
-    /** Connects the peers to the cluster, which must be ready, and returns when each has done some work of each kind. */
-    void begin() {
-        for (ClusterNode node : cluster.nodes()) {
-            clients.add(client(node, clients.size()).onlyNatsPort().connect());
-        }
-        clients.add(client(cluster.node(1), clients.size()).onlyWebSocket().connect());
-        kinds.add(MessageTraffic.in(roomOfAll(KEPT)));
-        kinds.add(MessageTraffic.in(sharedRoomOfAll()));
-        kinds.add(CallTraffic.in(roomOfAll(RoomPolicy.DEFAULT)));
-        kinds.add(JobTraffic.in(roomOfAll(KEPT)));
-        kinds.add(QueueTraffic.in(roomOfAll(QueueTraffic.POLICY)));
-        kinds.add(new FileTraffic(roomOfAll(RoomPolicy.DEFAULT)));
-        for (PeerTraffic kind : kinds) {
-            IntStream.range(0, clients.size()).forEach(peer -> beginWork(kind, peer));
-        }
-        awaitProgress("before any fault");
+    /** Returns the options of a cluster for this work. */
+    static Cluster.Builder aCluster(Scenario scenario) {
+        return scenario.aCluster().secured().with("--history-streams", "0");
     }
 
-    private UnibusClientBuilder client(ClusterNode node, int peer) {
-        return UnibusClient.builder(node.url())
-                .identity(identities.get(peer))
-                .stateless()
+    /**
+     * Admits and connects the peers, and creates their rooms. The cluster must be ready.
+     *
+     * @param queueLogs how many times the jobs must have filled the log of their queue in the end
+     */
+    void prepare(int queueLogs) throws IOException {
+        Files.createDirectories(state);
+        cluster.addAdmin(admin.endpoint());
+        cluster.addMembers(admin, identities);
+        IntStream.range(0, PEERS).forEach(peer -> clients.add(connect(peer)));
+        kinds.put("messages", MessageTraffic.in(roomOf(clients, KEPT)));
+        kinds.put("shared messages", MessageTraffic.in(sharedRoomOfAll()));
+        kinds.put("calls", CallTraffic.in(roomOf(clients, RoomPolicy.DEFAULT)));
+        kinds.put("jobs", JobTraffic.in(roomOf(clients, KEPT)));
+        kinds.put("queued jobs", QueueTraffic.in(roomOf(clients, QueueTraffic.POLICY), queueLogs));
+        kinds.put("files", new FileTraffic(roomOf(clients, RoomPolicy.DEFAULT)));
+        kinds.put("connections", PortTraffic.in(roomOf(clients, RoomPolicy.DEFAULT), state.resolve("listeners")));
+        kinds.put("task rooms", new TaskRoomTraffic(clients));
+    }
+
+    /** Sets the peers to work, and returns when each has done some work of each kind. */
+    void begin() {
+        // One kind after the other: dozens of TLS handshakes at once time out in processes that have just started.
+        kinds.forEach((name, kind) -> {
+            List<TrafficLoop> ofKind = IntStream.range(0, PEERS)
+                    .mapToObj(peer -> new TrafficLoop(name, kind, peer, () -> !stopped))
+                    .toList();
+            loops.add(ofKind);
+            long now = System.nanoTime();
+            ofKind.forEach(workers::begin);
+            awaitSuccess(ofKind, now, "before any fault");
+        });
+        Timeline.print("all work has begun");
+    }
+
+    private UnibusClient connect(int peer) {
+        UnibusClientBuilder client = client(cluster.node(1 + peer % cluster.size()), peer)
                 .listener(new ClientListener() {
                     @Override
                     public void onConnected(String server) {
                         servers.put(peer, server);
+                        Timeline.print("peer " + peer + " is connected to " + server);
+                    }
+
+                    @Override
+                    public void onDisconnected(String reason) {
+                        Timeline.print("peer " + peer + " has lost the bus: " + reason);
+                    }
+
+                    @Override
+                    public void onRoomLeft(RoomId room) {
+                        // Each task ends so, which would fill the output.
                     }
                 });
+        client = peer < FIRST_ON_WEBSOCKET ? client.onlyNatsPort() : client.onlyWebSocket();
+        client = peer % 2 == 0 ? client.stateless() : client.state(state.resolve("peer-" + peer));
+        return client.connect();
     }
 
-    /** Returns the node to which a peer has connected last. The first peer is 0, and the last uses {@code /bus}. */
+    private UnibusClientBuilder client(ClusterNode node, int peer) {
+        return UnibusClient.builder(node.url())
+                .trust(node.trust().orElseThrow())
+                .identity(identities.get(peer));
+    }
+
+    private UnibusClient latecomer() {
+        ClusterNode node = cluster.node(cluster.size());
+        cluster.awaitKnown(identities.get(0));
+        return client(node, 0).stateless().connect();
+    }
+
+    /** Returns the node to which a peer has connected last. The first peer is 0. */
     ClusterNode nodeOf(int peer) {
         String host = URI.create(Objects.requireNonNull(servers.get(peer))).getHost();
         return cluster.nodes().stream()
@@ -102,61 +162,68 @@ final class PeerWorkload implements AutoCloseable {
         return Await.value(
                 "a shared history",
                 LIMIT,
-                () -> Optional.of(roomOfAll(SHARED))
+                () -> Optional.of(roomOf(clients, SHARED))
                         .filter(room -> RawHistory.isShared(
                                 clients.get(0).controlPlane(), room.get(0).id())));
     }
 
-    /** Creates a room with all peers in it, and returns it as each of them has it. */
-    private List<BusRoom> roomOfAll(RoomPolicy policy) {
-        BusRoom room = clients.get(0).createRoom(Optional.empty(), policy);
-        clients.stream().skip(1).forEach(guest -> room.invite(guest.endpoint()));
-        return clients.stream().map(client -> client.room(room.id())).toList();
+    /** Creates a room of the first member with all others in it, and returns it as each of them has it. */
+    static List<BusRoom> roomOf(List<UnibusClient> members, RoomPolicy policy) {
+        BusRoom room = Retries.value("a new room", () -> members.get(0).createRoom(Optional.empty(), policy));
+        for (UnibusClient guest : members.subList(1, members.size())) {
+            Retries.change("an invitation to room " + room.id(), "member-exists", () -> room.invite(guest.endpoint()));
+        }
+        return members.stream()
+                .map(member -> Retries.value("room " + room.id() + " to open", () -> member.room(room.id())))
+                .toList();
     }
 
-    private void beginWork(PeerTraffic kind, int peer) {
-        String name = kind.getClass().getSimpleName() + " " + kinds.indexOf(kind) + " of peer " + peer;
-        successes.put(name, System.nanoTime());
-        workers.begin(() -> {
-            for (int number = 0; !stopped; number++) {
-                long begin = System.nanoTime();
-                try {
-                    if (kind.attempt(peer, peer + "-" + number)) {
-                        successes.put(name, begin);
-                    }
-                } catch (Exception e) {
-                    throw new AssertionError(name + " failed at number " + number + ": " + e, e);
-                }
-                Await.pause(kind.pause());
-            }
-        });
-    }
-
-    /** Runs a fault with work that a congested link can carry. The usual work offers up to eight times its rate. */
+    /** Runs a fault with work that a congested link can carry. The usual work offers several times its rate. */
     void withSmallWork(Runnable fault) {
-        kinds.forEach(kind -> kind.setSmall(true));
+        setSmall(true);
         awaitProgress("with small work");
         fault.run();
-        kinds.forEach(kind -> kind.setSmall(false));
+        setSmall(false);
+    }
+
+    private void setSmall(boolean isSmall) {
+        kinds.values().forEach(kind -> kind.setSmall(isSmall));
     }
 
     /** Waits until each peer has completed work of each kind that it began after this call. */
     void awaitProgress(String when) {
         long now = System.nanoTime();
-        for (String name : successes.keySet()) {
-            Await.until(name + " to succeed " + when, LIMIT, () -> {
+        List<Long> waits = new ArrayList<>();
+        for (List<TrafficLoop> ofKind : loops) {
+            ofKind.stream().filter(loop -> !loop.hasSucceededSince(now)).forEach(TrafficLoop::wake);
+            waits.add(awaitSuccess(ofKind, now, when).toMillis());
+        }
+        Timeline.print("all work went on " + when + "; its kinds took " + waits + " ms");
+    }
+
+    private Duration awaitSuccess(List<TrafficLoop> ofKind, long since, String when) {
+        List<TrafficLoop> waiting = new ArrayList<>(ofKind);
+        try {
+            return Await.until("work to succeed", LIMIT, () -> {
                 workers.requireNoFailure();
-                return successes.getOrDefault(name, now) - now > 0;
+                waiting.removeIf(loop -> loop.hasSucceededSince(since));
+                return waiting.isEmpty();
             });
+        } catch (AssertionError e) {
+            String stuck = waiting.stream()
+                    .map(loop -> "\nstill waiting for the " + loop.diagnosis())
+                    .collect(Collectors.joining());
+            throw new AssertionError(when + ": " + e.getMessage() + "\nthe peers were last at " + servers + stuck, e);
         }
     }
 
     /** Stops the work, fails if a promise was broken, and returns the counts in words. */
     String stopAndJudge() {
         stopped = true;
+        loops.forEach(ofKind -> ofKind.forEach(TrafficLoop::wake));
         workers.awaitEnd(LIMIT);
-        try (UnibusClient latecomer = client(cluster.node(cluster.size()), 0).connect()) {
-            return kinds.stream().map(kind -> kind.judge(latecomer)).collect(Collectors.joining(", "));
+        try (UnibusClient latecomer = latecomer()) {
+            return kinds.values().stream().map(kind -> kind.judge(latecomer)).collect(Collectors.joining(", "));
         }
     }
 
@@ -164,8 +231,8 @@ final class PeerWorkload implements AutoCloseable {
     void judgeAfter(Runnable restore) {
         clients.forEach(UnibusClient::close);
         restore.run();
-        try (UnibusClient reader = client(cluster.node(cluster.size()), 0).connect()) {
-            kinds.forEach(kind -> kind.judgeRestored(reader));
+        try (UnibusClient reader = latecomer()) {
+            kinds.values().forEach(kind -> kind.judgeRestored(reader));
         }
     }
 
@@ -173,6 +240,7 @@ final class PeerWorkload implements AutoCloseable {
     public void close() {
         stopped = true;
         workers.close();
+        kinds.values().forEach(PeerTraffic::close);
         clients.forEach(UnibusClient::close);
     }
 }

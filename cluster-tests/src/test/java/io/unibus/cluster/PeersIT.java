@@ -31,7 +31,7 @@ final class PeersIT {
         ClusterNode asked = cluster.node(1);
         ClusterNode serving = cluster.node(2);
         ClusterNode stalled = cluster.node(3);
-        Await.until("the admin to be known", LIMIT, () -> ClientFailoverIT.isKnown(serving, admin));
+        Await.until("the admin to be known", LIMIT, () -> serving.knows(admin));
         scenario.closeAfterwards(UnibusClient.builder(serving.url())
                 .identity(admin)
                 .stateless()

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.BusRoom;
 import io.unibus.client.CallException;
-import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.UnibusClient;
-import io.unibus.client.UnreachableException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobDetails;
 import io.unibus.client.job.JobHandle;
@@ -18,7 +16,6 @@ import io.unibus.protocol.RoomPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,10 +30,8 @@ final class QueueTraffic implements PeerTraffic {
     private static final long QUEUE_BYTES = 2L << 20;
     static final RoomPolicy POLICY = RoomPolicy.DEFAULT.withQueue(new HistoryPolicy(Duration.ofHours(24), QUEUE_BYTES));
 
-    /** Four times the log of 8 MiB. */
-    private static final long LEAST_TRAFFIC = 16 * QUEUE_BYTES;
-
-    private static final int JOB_BYTES = 96 << 10;
+    private static final long LOG_BYTES = 4 * QUEUE_BYTES;
+    private static final int JOB_BYTES = 32 << 10;
     private static final int LARGE_JOB_BYTES = 800 << 10;
     private static final String SERVICE = "work";
     private static final String LATER = "for next month";
@@ -47,21 +42,24 @@ final class QueueTraffic implements PeerTraffic {
 
     private final List<BusRoom> rooms;
     private final String waiting;
+    private final long leastTraffic;
     private final Queue<String> runs = new ConcurrentLinkedQueue<>();
     private final Set<String> accepted = ConcurrentHashMap.newKeySet();
     private final Map<String, String> results = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
     private volatile int jobBytes = JOB_BYTES;
 
-    private QueueTraffic(List<BusRoom> rooms, String waiting) {
+    private QueueTraffic(List<BusRoom> rooms, String waiting, long leastTraffic) {
         this.rooms = rooms;
         this.waiting = waiting;
+        this.leastTraffic = leastTraffic;
     }
 
-    static QueueTraffic in(List<BusRoom> rooms) {
+    /** @param logs how many times the jobs fill the log of 8 MiB, at least */
+    static QueueTraffic in(List<BusRoom> rooms, int logs) {
         JobHandle later =
                 rooms.get(0).jobs().submit(JobRequest.to(SERVICE).text(LATER).delay(Duration.ofDays(30)));
-        QueueTraffic traffic = new QueueTraffic(rooms, later.id());
+        QueueTraffic traffic = new QueueTraffic(rooms, later.id(), logs * LOG_BYTES);
         rooms.forEach(room -> room.jobs().work(SERVICE, traffic::work));
         return traffic;
     }
@@ -73,8 +71,8 @@ final class QueueTraffic implements PeerTraffic {
     }
 
     @Override
-    public boolean attempt(int peer, String text) {
-        return pass(peer, text, jobBytes);
+    public void attempt(int peer, String text) {
+        pass(peer, text, jobBytes);
     }
 
     @Override
@@ -82,38 +80,33 @@ final class QueueTraffic implements PeerTraffic {
         jobBytes = isSmall ? 0 : JOB_BYTES;
     }
 
-    private boolean pass(int peer, String text, int padding) {
+    private void pass(int peer, String text, int padding) {
         JobRequest request = JobRequest.to(SERVICE)
                 .text(text + " ".repeat(padding))
                 .key(text)
                 .lease(LEASE)
                 .attempts(ATTEMPTS);
-        JobHandle job = Await.value("job " + text + " to be accepted", PeerWorkload.LIMIT, () -> {
-            try {
-                return Optional.of(rooms.get(peer).jobs().submit(request));
-            } catch (OutcomeUnknownException | UnreachableException e) {
-                return Optional.empty(); // the key makes it safe to submit again
-            }
-        });
+        // The key makes it safe to submit again.
+        JobHandle job = Retries.value(
+                "job " + text + " to be accepted", () -> rooms.get(peer).jobs().submit(request));
         assertThat(accepted.add(job.id())).as("a new id for job " + text).isTrue();
         bytes.addAndGet(padding);
         try {
             String result = job.await(PeerWorkload.LIMIT).text();
             assertThat(result).startsWith(text + " ");
             results.put(job.id(), result);
-            return true;
         } catch (CallException e) {
             // The result can leave the log while this peer is cut off. The total of done jobs still has to count it.
             assertThat(e.code()).as(e.toString()).isEqualTo("expired");
-            return false;
+            throw new SetbackException("job " + text, e);
         }
     }
 
     @Override
     public String judge(UnibusClient latecomer) {
         long duringFaults = bytes.get();
-        while (bytes.get() < LEAST_TRAFFIC) {
-            assertThat(pass(0, "large-" + accepted.size(), LARGE_JOB_BYTES)).isTrue();
+        while (bytes.get() < leastTraffic) {
+            pass(0, "large-" + accepted.size(), LARGE_JOB_BYTES);
         }
         assertThat(runs).as("the attempts").doesNotHaveDuplicates().containsAll(results.values());
         rooms.forEach(room -> requireAgreement(room.jobs()));

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     private static final Pattern TROUBLE =
             Pattern.compile("^\\S+Z ERROR .*|^Exception in thread .*|.*unexpected failure; please report.*");
+    private static final Pattern WARNING = Pattern.compile("^\\S+Z (WARN|ERROR) ");
+    private static final int SHOWN_WARNINGS = 40;
     private static final Duration END_LIMIT = Duration.ofSeconds(5);
 
     private final List<NodeProcess> nodes = new ArrayList<>();
@@ -145,11 +147,25 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
         } finally {
             endAll();
             if (failed) {
+                printLastWarnings();
                 System.out.println("kept for a look: " + root());
             } else {
                 delete(root());
             }
         }
+    }
+
+    /** Prints the last warnings and errors of all nodes in the order of their times, since CI keeps only the output. */
+    private void printLastWarnings() {
+        List<String> lines = nodes.stream()
+                .filter(node -> Files.exists(node.logFile()))
+                .flatMap(node -> node.log()
+                        .lines()
+                        .filter(WARNING.asPredicate())
+                        .map(line -> line + " (" + node.logFile().getFileName() + ")"))
+                .sorted()
+                .toList();
+        lines.stream().skip(Math.max(0, lines.size() - SHOWN_WARNINGS)).forEach(System.out::println);
     }
 
     private void stopAll() {
@@ -180,7 +196,9 @@ final class Scenario implements BeforeAllCallback, BeforeEachCallback, AfterEach
         List<String> errors = new ArrayList<>();
         try (Stream<Path> logs = Files.list(logs())) {
             for (Path log : logs.toList()) {
-                Files.readAllLines(log).stream().filter(this::isUnexpected).forEach(errors::add);
+                Files.readAllLines(log).stream()
+                        .filter(this::isUnexpected)
+                        .forEach(line -> errors.add(log.getFileName() + ": " + line));
             }
         }
         assertThat(errors).as("unexpected errors in logs").isEmpty();

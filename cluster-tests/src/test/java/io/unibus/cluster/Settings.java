@@ -68,7 +68,7 @@ final class Settings {
      * ones, to find new damage.
      */
     static Random fuzzRandom() {
-        return System.getProperty("unibus.fuzz.requests") == null ? random(1) : random();
+        return System.getProperty("unibus.fuzz.requests") == null ? fixedRandom() : random();
     }
 
     /** Returns how often the certificate of the nodes is renewed. */
@@ -84,11 +84,6 @@ final class Settings {
     /** Returns how many connections of jnats each node has over TLS, of which each takes eight threads of the test. */
     static int crowdOverTls() {
         return Integer.getInteger("unibus.crowd", 10);
-    }
-
-    /** Returns how often a node dies while peers speak in a room with history. */
-    static int failovers() {
-        return Integer.getInteger("unibus.failovers", 1);
     }
 
     /** Returns how often a member is removed while all others speak. */
@@ -127,6 +122,11 @@ final class Settings {
      */
     static Random random() {
         return random(System.nanoTime());
+    }
+
+    /** Returns a generator with the seed {@code -Dunibus.seed}, or else with the same one in every run. */
+    static Random fixedRandom() {
+        return random(1);
     }
 
     private static Random random(long fallback) {

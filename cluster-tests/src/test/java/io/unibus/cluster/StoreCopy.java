@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.unibus.store.sqlite.SqliteStore;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -25,16 +26,14 @@ final class StoreCopy implements AutoCloseable {
     static StoreCopy of(Cluster cluster, Unibus unibus, Path directory) {
         Path snapshot = directory.resolve("cluster.unibus");
         Path database = directory.resolve("copy.db");
-        run(
-                unibus,
-                List.of(
-                        "snapshot",
-                        "export",
-                        snapshot.toString(),
-                        "--nats-url",
-                        "nats://" + cluster.node(1).nats(),
-                        "--cluster-key",
-                        cluster.key().toString()));
+        ClusterNode node = cluster.node(1);
+        List<String> export =
+                new ArrayList<>(List.of("snapshot", "export", snapshot.toString(), "--cluster-key=" + cluster.key()));
+        export.addAll(
+                cluster.isSecured()
+                        ? List.of("--nats-url=tls://" + node.nats(), "--ca=" + cluster.authority())
+                        : List.of("--nats-url=nats://" + node.nats()));
+        run(unibus, export);
         run(unibus, List.of("snapshot", "import", snapshot.toString(), "--db", database.toString()));
         return new StoreCopy(SqliteStore.open(database, READ_LIMIT));
     }

@@ -53,7 +53,7 @@ final class WebSocketFailoverIT {
                 .awaitReady();
         cluster.addAdmin(alice.endpoint());
         ClusterNode victim = cluster.node(1);
-        Await.until("the admin to be known", LIMIT, () -> ClientFailoverIT.isKnown(victim, alice));
+        Await.until("the admin to be known", LIMIT, () -> victim.knows(alice));
         ControlPlaneClient.of(victim.url(), alice)
                 .addUser(new AddUserRequest(bob.endpoint(), new Handle("bob"), UserRole.MEMBER));
         cluster.awaitReplicas(3);

@@ -1,12 +1,16 @@
 package io.unibus.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.User;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -21,6 +25,7 @@ import java.util.stream.Stream;
  */
 final class Workload implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PAUSE_BESIDE_PEERS = Duration.ofMillis(600);
     private static final Duration END_LIMIT = Duration.ofSeconds(60);
 
     private final Cluster cluster;
@@ -36,6 +41,9 @@ final class Workload implements AutoCloseable {
     private final Ledgers steadyRooms = new Ledgers();
 
     private final List<Circle> races = new ArrayList<>();
+
+    /** The users that the cluster had before, such as the peers. */
+    private final Set<Endpoint> earlierUsers = new HashSet<>();
 
     private final UserLedger users = new UserLedger();
     private final List<SteadyWriter> writers = new ArrayList<>();
@@ -64,12 +72,35 @@ final class Workload implements AutoCloseable {
         return on(cluster, clients, Settings.pause(), random);
     }
 
-    /** Sets the clients to work, with another pause between their requests than the usual one. */
-    static Workload on(Cluster cluster, int clients, Duration pause, Random random) {
+    /** Sets a few slow clients to work, which leave time on two processors for a {@link PeerWorkload} and for nodes that start. */
+    static Workload besidePeers(Cluster cluster, Random random) {
+        return on(cluster, cluster.size(), PAUSE_BESIDE_PEERS, random);
+    }
+
+    private static Workload on(Cluster cluster, int clients, Duration pause, Random random) {
         Workload workload = new Workload(cluster, clients, random);
         cluster.addAdmin(workload.admin.endpoint());
+        workload.noteEarlierUsers();
+        workload.admit(
+                Stream.concat(workload.crowd.stream(), workload.steady.stream()).toList());
         workload.begin(pause);
         return workload;
+    }
+
+    private void noteEarlierUsers() {
+        if (cluster.isSecured()) {
+            cluster.awaitKnown(admin);
+            Retries.value("the users", cluster.node(1).client(admin)::users)
+                    .forEach(user -> earlierUsers.add(user.endpoint()));
+        }
+    }
+
+    /** Puts further users on the allowlist, if the cluster is a secured one. */
+    void admit(List<Identity> members) {
+        if (cluster.isSecured()) {
+            cluster.addMembers(admin, members);
+            members.forEach(member -> users.added(member.endpoint(), true));
+        }
     }
 
     private void begin(Duration pause) {
@@ -81,7 +112,7 @@ final class Workload implements AutoCloseable {
         }
         workers.begin(new AllowlistClient(
                 client(admin, 1),
-                cluster.urls(),
+                cluster,
                 users,
                 history,
                 Judge.REVOCATION_BOUND.plusSeconds(1),
@@ -107,6 +138,7 @@ final class Workload implements AutoCloseable {
         for (ClusterNode node : cluster.nodes()) {
             Circle race = new Circle(List.of(identity(random), identity(random)), new Ledgers());
             races.add(race);
+            admit(race.clients());
             for (int i = 0; i < race.clients().size(); i++) {
                 ClusterClient client = client(race.clients().get(i), node.number() + i);
                 List<Endpoint> racers = endpoints(race.clients());
@@ -117,7 +149,7 @@ final class Workload implements AutoCloseable {
     }
 
     private ClusterClient client(Identity identity, int first) {
-        return new ClusterClient(cluster.urls(), identity, first, PATIENCE, history);
+        return new ClusterClient(cluster, identity, first, PATIENCE, history);
     }
 
     private Random fresh() {
@@ -147,8 +179,8 @@ final class Workload implements AutoCloseable {
      */
     Stream<Runnable> comparisons(ClusterNode node) {
         Stream<Runnable> ofRooms = circles()
-                .map(circle -> () -> circle.rooms()
-                        .check(new NodeView(node.url(), circle.clients()), endpoints(circle.clients()), false));
+                .map(circle -> () ->
+                        circle.rooms().check(new NodeView(node, circle.clients()), endpoints(circle.clients()), false));
         return Stream.concat(ofRooms, Stream.of(() -> compareUsers(node)));
     }
 
@@ -162,9 +194,9 @@ final class Workload implements AutoCloseable {
     }
 
     private void compareUsers(ClusterNode node) {
-        ControlPlaneClient client = ControlPlaneClient.of(node.url(), admin);
+        ControlPlaneClient client = node.client(admin);
         List<User> found = new ArrayList<>(NodeView.found(client::users).orElseThrow());
-        found.removeIf(user -> user.endpoint().equals(admin.endpoint()));
+        found.removeIf(user -> user.endpoint().equals(admin.endpoint()) || earlierUsers.contains(user.endpoint()));
         users.check(found);
     }
 
@@ -199,10 +231,18 @@ final class Workload implements AutoCloseable {
         long now = System.nanoTime();
         for (ClusterNode node : nodes) {
             MomentSeries acknowledged = writers.get(node.number() - 1).acknowledgements();
-            Await.until("a write through " + node + " " + when, Cluster.RECOVERY_LIMIT, () -> {
-                requireAtWork();
-                return acknowledged.hasAfter(now);
-            });
+            Endpoint writer = steady.get(node.number()).endpoint();
+            try {
+                Await.until("a write through " + node + " " + when, Cluster.RECOVERY_LIMIT, () -> {
+                    requireAtWork();
+                    return acknowledged.hasAfter(now);
+                });
+            } catch (AssertionError e) {
+                Optional<Operation> last = history.operations().stream()
+                        .filter(one -> one.caller().equals(writer))
+                        .reduce((older, newer) -> newer);
+                throw new AssertionError(e.getMessage() + "; the last write through " + node + ": " + last, e);
+            }
         }
     }
 
@@ -215,6 +255,20 @@ final class Workload implements AutoCloseable {
     void stop() {
         stopped = true;
         workers.awaitEnd(END_LIMIT);
+    }
+
+    /** Prints what the stopped clients saw, and fails if the {@link Judge} finds a violation. */
+    void judge() {
+        Timeline.print("%d requests, %d rooms, %d refused changes, %d users, latest yes to a revoked user after %d ms"
+                .formatted(
+                        history.operations().size(),
+                        rooms(),
+                        refusals(),
+                        users.size(),
+                        new Judge(history).longestAdmission(users).toMillis()));
+        history.answers().forEach((answer, count) -> System.out.printf("  %8d %s%n", count, answer));
+        WriteGaps.of(this).print(); // measured, not asserted
+        assertThat(Judge.violations(this)).as("the violations").isEmpty();
     }
 
     @Override

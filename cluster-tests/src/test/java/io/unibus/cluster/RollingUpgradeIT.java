@@ -1,0 +1,87 @@
+package io.unibus.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Upgrades a cluster of the {@linkplain ReleasedTree last release} host by host, by the steps of {@code compatibility.md}. It has
+ * {@code --bus-auth enforce}, TLS, and the traffic of the {@linkplain FaultSuiteIT fault suite}.
+ */
+@Tag("long")
+@Tag("alone")
+final class RollingUpgradeIT {
+    private static final int QUEUE_LOGS = 1;
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    private final Random random = Settings.fixedRandom();
+
+    @Test
+    void workGoesOnInEachMixedStateAndNothingIsLost() throws Exception {
+        Cluster cluster = startReleased();
+        try (PeerWorkload peers = new PeerWorkload(cluster, scenario.directory("peers"), random)) {
+            peers.prepare(QUEUE_LOGS);
+            cluster.operate(
+                    cluster.node(1),
+                    "snapshot",
+                    "export",
+                    scenario.directory("backup.unibus").toString());
+            try (Workload workload = Workload.besidePeers(cluster, random)) {
+                LiveDeliveryProbe live = LiveDeliveryProbe.beside(workload, random);
+                peers.begin();
+                for (ClusterNode node : cluster.nodes()) {
+                    awaitTurn(cluster, node);
+                    workload.history().add(upgrade(cluster, node));
+                    String when = "after the upgrade of " + node;
+                    live.requireAllPaths(when);
+                    peers.awaitProgress(when);
+                    workload.awaitWrites(cluster.nodes(), when);
+                }
+                workload.stop();
+                Timeline.print(peers.stopAndJudge());
+                workload.judge();
+            }
+        }
+    }
+
+    private Cluster startReleased() {
+        Path jar = ReleasedTree.provide(scenario.unibus()).resolve("node/target/unibus.jar");
+        Cluster cluster = PeerWorkload.aCluster(scenario).prepare();
+        cluster.nodes().forEach(node -> node.install(jar).start());
+        cluster.nodes().forEach(node -> assertThat(node.awaitReady().version()).isEqualTo(ReleasedTree.VERSION));
+        cluster.awaitReplicas(cluster.size());
+        return cluster;
+    }
+
+    private static void awaitTurn(Cluster cluster, ClusterNode next) {
+        if (next.number() > 1) {
+            cluster.operate(cluster.node(next.number() - 1), "cluster", "safe-to-stop", "--wait", next.name());
+            return;
+        }
+        Retries.value("the cluster to survive the loss of a node", () -> {
+            Unibus.Result status = cluster.on(next, "status", "--data-dir=" + next.dataDirectory());
+            if (!status.output().contains("works, and survives the loss of")) {
+                throw new SetbackException(status.toString());
+            }
+            return status;
+        });
+    }
+
+    private Fault upgrade(Cluster cluster, ClusterNode node) {
+        NodeProcess released = node.process();
+        Fault restart = new FaultRound(cluster, FaultKind.STOP, List.of(node)).run(() -> node.install(Unibus.jar()));
+        assertThat(node.awaitReady().version()).isNotEqualTo(ReleasedTree.VERSION);
+        // The server of 0.3.0 panics if a subscription meets a reload. That is rare, and the work must survive it.
+        if (released.log().contains("addShadowSub")) {
+            released.log().lines().filter(line -> line.contains("Z ERROR ")).forEach(scenario::expectError);
+        }
+        return restart;
+    }
+}
