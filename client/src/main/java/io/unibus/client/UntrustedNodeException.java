@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
@@ -12,6 +13,9 @@ public final class UntrustedNodeException extends ClientException {
 
     /** The common part of Java's messages for an answer that is not TLS. */
     private static final String PLAIN = "nrecognized SSL message";
+
+    /** The beginning of Java's messages for a connection that ends during the handshake, as when its node dies. */
+    private static final String CUT_OFF = "Remote host ";
 
     private final String finding;
 
@@ -32,7 +36,7 @@ public final class UntrustedNodeException extends ClientException {
         return finding;
     }
 
-    /** Returns the exception for a failed handshake; empty for a connection that broke after it. */
+    /** Returns the exception for a failed handshake; empty for a connection that broke during or after it. */
     public static Optional<UntrustedNodeException> of(URI url, SSLException failure) {
         String reason = String.valueOf(rootOf(failure).getMessage());
         if (reason.contains(PLAIN)) {
@@ -41,7 +45,7 @@ public final class UntrustedNodeException extends ClientException {
                     "use http: if you trust the network, or start the node with --tls",
                     failure));
         }
-        if (failure instanceof SSLHandshakeException) {
+        if (failure instanceof SSLHandshakeException && !isCutOff(failure)) {
             return Optional.of(new UntrustedNodeException(
                     url + " is not trusted (" + reason + ")",
                     "name the certificate of its authority with --ca or"
@@ -50,6 +54,10 @@ public final class UntrustedNodeException extends ClientException {
                     failure));
         }
         return Optional.empty();
+    }
+
+    private static boolean isCutOff(SSLException failure) {
+        return String.valueOf(failure.getMessage()).startsWith(CUT_OFF) && rootOf(failure) instanceof IOException;
     }
 
     private static Throwable rootOf(Throwable e) {

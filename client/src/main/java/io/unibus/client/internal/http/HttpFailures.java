@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets the exceptions of Java's HTTP client. */
@@ -11,11 +12,18 @@ final class HttpFailures {
     /** Part of Java's message for an answer that is not HTTP, such as a TLS alert. */
     private static final String NO_HTTP = "parsing HTTP/1.1 status line";
 
+    private static final String NO_SESSION = "Remote host terminated the handshake";
+
     private HttpFailures() {}
 
     /** Returns whether no connection was made, so that nothing was sent. */
     static boolean isUnconnected(IOException failure) {
         return failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException;
+    }
+
+    /** Returns whether a connection has ended before it had a TLS session, so that nothing was sent. */
+    static boolean isWithoutSession(IOException failure) {
+        return failure instanceof SSLHandshakeException && NO_SESSION.equals(failure.getMessage());
     }
 
     static String reason(@Nullable Throwable cause) {

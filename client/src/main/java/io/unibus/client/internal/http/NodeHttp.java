@@ -270,7 +270,7 @@ public final class NodeHttp {
                 return untrusted.get();
             }
         }
-        if (HttpFailures.isUnconnected(cause)) {
+        if (HttpFailures.isUnconnected(cause) || HttpFailures.isWithoutSession(cause)) {
             String ignoredProxy =
                     ProxySettings.ofProcess().problemFor(url).map("; "::concat).orElse("");
             return new UnreachableException(
