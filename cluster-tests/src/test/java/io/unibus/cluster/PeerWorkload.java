@@ -3,6 +3,7 @@ package io.unibus.cluster;
 import io.unibus.client.BusRoom;
 import io.unibus.client.ClientListener;
 import io.unibus.client.Identity;
+import io.unibus.client.ProblemException;
 import io.unibus.client.RawHistory;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
@@ -173,9 +174,20 @@ final class PeerWorkload implements AutoCloseable {
         for (UnibusClient guest : members.subList(1, members.size())) {
             Retries.change("an invitation to room " + room.id(), "member-exists", () -> room.invite(guest.endpoint()));
         }
+        long invited = System.nanoTime();
         return members.stream()
-                .map(member -> Retries.value("room " + room.id() + " to open", () -> member.room(room.id())))
+                .map(member -> Retries.value("room " + room.id() + " to open", () -> open(member, room.id(), invited)))
                 .toList();
+    }
+
+    /** Opens a room. The member's node may not list it yet, but only for as long as its view may be stale. */
+    private static BusRoom open(UnibusClient member, RoomId room, long invitedNanos) {
+        boolean mayBeStale = System.nanoTime() - invitedNanos < Judge.REVOCATION_BOUND.toNanos();
+        try {
+            return member.room(room);
+        } catch (ProblemException e) {
+            throw mayBeStale && e.hasCode("room-not-found") ? new SetbackException("a stale list of rooms", e) : e;
+        }
     }
 
     /** Runs a fault with work that a congested link can carry. The usual work offers several times its rate. */

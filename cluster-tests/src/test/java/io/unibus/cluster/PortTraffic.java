@@ -148,7 +148,7 @@ final class PortTraffic implements PeerTraffic {
         halfBytes = isSmall ? SMALL_HALF_BYTES : HALF_BYTES;
     }
 
-    /** Also breaks the open connections, since most faults break none. */
+    /** Breaks the open connections first, since most faults break none. */
     @Override
     public String judge(UnibusClient latecomer) {
         exposure.close();
