@@ -226,7 +226,7 @@ export class Gateway {
   }
 
   /** Refuses further requests, ends the endless streams, lets the gateway send what was published, and waits for its end. */
-  async close(patienceMs?: number): Promise<void> {
+  async close(timeoutMs?: number): Promise<void> {
     this.#refusal ??= new GatewayError('closed', 'The bus is closed');
     for (const [id, { lane }] of this.#exchanges) {
       if (lane !== 'endless') continue;
@@ -235,7 +235,7 @@ export class Gateway {
     }
     await settled(Promise.all([this.#budgets.request?.drained(), this.#budgets.part?.drained()]), DRAIN_MS);
     this.#lines.flush();
-    await this.#process.stop(patienceMs);
+    await this.#process.stop(timeoutMs);
   }
 
   #notify(method: string, params: Fields): void {

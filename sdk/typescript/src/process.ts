@@ -68,10 +68,10 @@ export class GatewayProcess {
   }
 
   /** Ends the input, and kills a gateway that outstays its time. */
-  async stop(patienceMs = EXIT_MS): Promise<void> {
+  async stop(timeoutMs = EXIT_MS): Promise<void> {
     if (this.#child.pid !== undefined) {
       this.#child.stdin.end();
-      await settled(this.ended, patienceMs);
+      await settled(this.ended, timeoutMs);
       this.#child.kill('SIGKILL');
     }
     await this.ended;

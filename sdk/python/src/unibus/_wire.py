@@ -20,7 +20,7 @@ Json = dict[str, Any]
 _TIME = re.compile(r"(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d+))?(Z|[+-]\d\d:\d\d)")
 _encode = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"), allow_nan=False).encode
 
-_MOST_INSTANCES = 256
+_MAX_INSTANCES = 256
 _instances: dict[str, tuple[Json, values.Instance]] = {}
 
 
@@ -210,7 +210,7 @@ def instance(wire: Json) -> values.Instance:
     """Reuses the value while an instance stays the same, since each call and reply describes one."""
     known = _instances.get(wire["id"])
     if known is None or known[0] != wire:
-        if len(_instances) >= _MOST_INSTANCES:
+        if len(_instances) >= _MAX_INSTANCES:
             _instances.clear()
         known = _instances[wire["id"]] = wire, _instance(wire)
     return known[1]

@@ -11,7 +11,7 @@ import { decode, encodeBody } from '../wire.js';
 
 const ENDPOINT = 'UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY';
 const BYTES = 'application/octet-stream';
-const MOST_STEPS = 1000;
+const MAX_STEPS = 1000;
 
 /** A call of the service `test`, without a deadline, that runs one handler without a node. */
 export class FakeCall implements JsonCall {
@@ -81,7 +81,7 @@ class FakeStore implements StepStore {
   }
 
   async store(name: string, value: Body): Promise<WithJson<Content>> {
-    if (this.steps.size >= MOST_STEPS) throw new CallError('too-many-steps', `A job has at most ${MOST_STEPS} steps`);
+    if (this.steps.size >= MAX_STEPS) throw new CallError('too-many-steps', `A job has at most ${MAX_STEPS} steps`);
     const stored = this.steps.get(name) ?? limited(value);
     this.steps.set(name, stored);
     return stored;

@@ -19,7 +19,7 @@ from .._values import ABSENT, Content, FileReference, Instance, JobPayload, Payl
 
 _CHUNK_BYTES = 256 << 10
 _ENDPOINT = "UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY"
-_MOST_STEPS = 1000
+_MAX_STEPS = 1000
 
 
 class FakeCall(IncomingCall):
@@ -92,8 +92,8 @@ class _FakeAttempt:
         return self.steps.get(name)
 
     async def store_step(self, name: str, value: Content) -> Content:
-        if len(self.steps) >= _MOST_STEPS:
-            raise CallError("too-many-steps", f"a job has at most {_MOST_STEPS} steps")
+        if len(self.steps) >= _MAX_STEPS:
+            raise CallError("too-many-steps", f"a job has at most {_MAX_STEPS} steps")
         return self.steps.setdefault(name, _limited(value))
 
     async def begin_sleep(self, name: str, duration: float) -> bool:

@@ -14,7 +14,7 @@ final class BurstBenchmark implements AutoCloseable {
     private static final int CALLERS = 3;
     private static final int WORKERS = 2;
     private static final int SLOTS = 4;
-    private static final int MOST_CALLS = 1_000;
+    private static final int MAX_CALLS = 1_000;
 
     private final List<LineProcess> probes = new ArrayList<>();
 
@@ -22,7 +22,7 @@ final class BurstBenchmark implements AutoCloseable {
 
     static void measure(BenchmarkRun run, GatewayBuild build, String room) throws Exception {
         run.say("a burst of waiting calls");
-        int calls = Math.min(MOST_CALLS, run.options().records());
+        int calls = Math.min(MAX_CALLS, run.options().records());
         try (BurstBenchmark burst = new BurstBenchmark()) {
             List<LineProcess> workers = burst.start(build, WORKERS, room, "serve", SLOTS);
             compare(run, burst.start(build, CALLERS, room, "call", calls), workers, CALLERS * calls);

@@ -31,7 +31,7 @@ final class CallBenchmark {
     private static final String BARE = "bare jnats";
     private static final int BYTES = 1_024;
     private static final int IN_FLIGHT = 64;
-    private static final int MOST_REQUESTS = 1_000_000;
+    private static final int MAX_REQUESTS = 1_000_000;
     private static final int TURNS = 5;
     private static final Duration WARM_UP = Duration.ofSeconds(8);
     private static final int INSTANCES = 100;
@@ -130,7 +130,7 @@ final class CallBenchmark {
     }
 
     private static final class TurnInFlight {
-        final long[] nanos = new long[MOST_REQUESTS + IN_FLIGHT];
+        final long[] nanos = new long[MAX_REQUESTS + IN_FLIGHT];
         final AtomicInteger count = new AtomicInteger();
         final long begin = System.nanoTime();
         final Requests requests;
@@ -142,7 +142,7 @@ final class CallBenchmark {
         }
 
         boolean continues() {
-            return count.get() < MOST_REQUESTS && System.nanoTime() - begin < time.toNanos();
+            return count.get() < MAX_REQUESTS && System.nanoTime() - begin < time.toNanos();
         }
 
         void note(long sent) {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** A caller and a worker in one encrypted room, and two bare connections to the same servers. The creator closes it. */
 final class CallPeers implements AutoCloseable {
-    private static final int MOST_ATTEMPTS = 30;
+    private static final int MAX_ATTEMPTS = 30;
 
     final UnibusClient callerClient;
     final UnibusClient workerClient;
@@ -32,7 +32,7 @@ final class CallPeers implements AutoCloseable {
         for (int attempt = 1;
                 !callerNode.equals(workerNode) && Objects.equals(workerBus.get(), callerBus.get());
                 attempt++) {
-            if (attempt == MOST_ATTEMPTS) { // a client chooses its server at random
+            if (attempt == MAX_ATTEMPTS) { // a client chooses its server at random
                 throw new IOException("both peers keep connecting to " + callerBus);
             }
             other.close();

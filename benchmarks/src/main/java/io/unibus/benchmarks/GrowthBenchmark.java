@@ -20,7 +20,7 @@ final class GrowthBenchmark {
     private static final int FACTOR = 10;
     private static final int READS = 2_000;
     private static final int WRITES = 50;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** Is a member of the first rooms, as many as a room has members. */
     private static final String CALLER =
             SyntheticControlPlane.endpoint(SyntheticControlPlane.MEMBERS - 1).nkey();
@@ -111,7 +111,7 @@ final class GrowthBenchmark {
             start(directory).close(); // creates the data directory
         }
         Path database = isKv ? directory.resolve("source.db") : directory.resolve("data/unibus.db");
-        try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, PATIENCE)) {
+        try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, TIMEOUT)) {
             target.importFrom(source, ProgressListener.NONE);
             if (isKv) {
                 fillBuckets(directory, target);
@@ -122,7 +122,7 @@ final class GrowthBenchmark {
     private void fillBuckets(Path directory, SqliteSnapshotTarget source) throws Exception {
         try (RunningBus node = start(directory)) {
             Connection connection = node.connectToBuckets();
-            try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, PATIENCE);
+            try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, TIMEOUT);
                     SnapshotSource snapshot = source.snapshot()) {
                 target.importFrom(snapshot, ProgressListener.NONE);
             } finally {

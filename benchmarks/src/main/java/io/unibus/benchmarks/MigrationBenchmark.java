@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * the same sizes into others.
  */
 final class MigrationBenchmark {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final int IN_FLIGHT = 256;
 
@@ -53,7 +53,7 @@ final class MigrationBenchmark {
     private void measure(ScratchDirectory scratch) throws Exception {
         Path database = scratch.path().resolve("unibus.db");
         long begun = System.nanoTime();
-        try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, PATIENCE)) {
+        try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, TIMEOUT)) {
             target.importFrom(source, ProgressListener.NONE);
         }
         double imported = source.count() / seconds(begun);
@@ -110,9 +110,9 @@ final class MigrationBenchmark {
 
     private void migrate(Path database, Connection connection, String name) {
         Steps steps = new Steps();
-        try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, PATIENCE)) {
+        try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, TIMEOUT)) {
             StoreMigration.Report report =
-                    new StoreMigration(database, target, Clock.systemUTC(), PATIENCE, steps).run(true);
+                    new StoreMigration(database, target, Clock.systemUTC(), TIMEOUT, steps).run(true);
             if (!report.isEqual()) {
                 throw new IllegalStateException("not equal: " + report.after());
             }

@@ -27,7 +27,7 @@ final class RoomMemoryBenchmark {
      */
     private static final int STEADY_SECONDS = 15;
     /** The maximum number of pending projections of memberships, below the number that a store remembers. */
-    private static final int MOST_PENDING = 40_000;
+    private static final int MAX_PENDING = 40_000;
 
     private final BenchmarkRun run;
 
@@ -95,7 +95,7 @@ final class RoomMemoryBenchmark {
             int pending = 0;
             for (int room = 0; room < population.rooms(); room++) {
                 pending += population.members();
-                if (pending > MOST_PENDING) {
+                if (pending > MAX_PENDING) {
                     var unused = entries.awaitQuiet();
                     pending = population.members();
                 }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 final class AddressCache {
     private final Resolver resolver;
     private final Executor executor;
-    private final long patienceMillis;
+    private final long timeoutMillis;
     private final long limitMillis;
     private final Map<String, InetAddress> last = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<InetAddress>> running = new ConcurrentHashMap<>();
@@ -31,13 +31,13 @@ final class AddressCache {
     }
 
     /**
-     * @param patienceMillis the time limit for a name whose last address is known
+     * @param timeoutMillis the time limit for a name whose last address is known
      * @param limitMillis the time limit for any other name
      */
-    AddressCache(Resolver resolver, Executor executor, long patienceMillis, long limitMillis) {
+    AddressCache(Resolver resolver, Executor executor, long timeoutMillis, long limitMillis) {
         this.resolver = resolver;
         this.executor = executor;
-        this.patienceMillis = patienceMillis;
+        this.timeoutMillis = timeoutMillis;
         this.limitMillis = limitMillis;
     }
 
@@ -48,7 +48,7 @@ final class AddressCache {
                 running.compute(host, (name, before) -> before == null || before.isDone() ? begin(name) : before);
         Optional<InetAddress> before = Optional.ofNullable(last.get(host));
         try {
-            return Optional.of(resolving.get(before.isPresent() ? patienceMillis : limitMillis, TimeUnit.MILLISECONDS));
+            return Optional.of(resolving.get(before.isPresent() ? timeoutMillis : limitMillis, TimeUnit.MILLISECONDS));
         } catch (ExecutionException | TimeoutException e) {
             return before;
         }

@@ -24,7 +24,7 @@ final class ClusterFormation {
     private static final Logger log = LoggerFactory.getLogger(ClusterFormation.class);
 
     /** The time for which a bucket may wait for enough servers before it is created with one replica. */
-    private static final long PATIENCE_MILLIS = 2_000;
+    private static final long TIMEOUT_MILLIS = 2_000;
 
     private static final long LOG_EVERY_MILLIS = 5_000;
     private static final long RAISE_EVERY_MILLIS = 1_000;
@@ -192,7 +192,7 @@ final class ClusterFormation {
                 .mapToLong(timing::millisSince)
                 .max()
                 .orElse(timing.millisSince(since));
-        if (longest < PATIENCE_MILLIS) {
+        if (longest < TIMEOUT_MILLIS) {
             return response;
         }
         log.info("creating bucket {} with one replica for now: too few servers for {}", bucket.bucketName(), target);

@@ -74,7 +74,7 @@ public final class ControlPlaneClient {
     private static final String WHOLE = "";
 
     /** The maximum number of pages, which ends a list that a faulty node never ends. */
-    private static final int MOST_PAGES = 10_000;
+    private static final int MAX_PAGES = 10_000;
 
     private final ClusterHttp http;
     private final Endpoint caller;
@@ -385,7 +385,7 @@ public final class ControlPlaneClient {
     private <T> List<T> list(String path, String firstQuery, Function<JsonObject, T> codec) {
         List<T> all = new ArrayList<>();
         Optional<String> cursor = Optional.empty();
-        for (int page = 0; page < MOST_PAGES; page++) {
+        for (int page = 0; page < MAX_PAGES; page++) {
             HttpResponse<byte[]> answer =
                     http.fetch(path + cursor.map(next -> "?cursor=" + next).orElse(firstQuery), "application/json");
             all.addAll(read(() ->
@@ -444,8 +444,8 @@ public final class ControlPlaneClient {
         public List<MemberRoom> roomsOf(Endpoint member, Set<RoomId> rooms) {
             List<String> ids = rooms.stream().map(RoomId::value).sorted().toList();
             List<MemberRoom> entries = new ArrayList<>();
-            for (int from = 0; from < ids.size(); from += RoomHint.MOST_ROOMS) {
-                List<String> some = ids.subList(from, Math.min(ids.size(), from + RoomHint.MOST_ROOMS));
+            for (int from = 0; from < ids.size(); from += RoomHint.MAX_ROOMS) {
+                List<String> some = ids.subList(from, Math.min(ids.size(), from + RoomHint.MAX_ROOMS));
                 list(
                                 "/members/" + member + "/rooms",
                                 IN_PAGES + "&rooms=" + String.join(",", some),

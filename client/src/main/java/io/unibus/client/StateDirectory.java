@@ -45,12 +45,12 @@ public final class StateDirectory implements AutoCloseable {
     /**
      * Opens a directory; creates it when it does not exist.
      *
-     * @param patience how long to wait for a process of version 0.1, which does not share it, and later for another
+     * @param timeout how long to wait for a process of version 0.1, which does not share it, and later for another
      *     reader of a saved position
      * @throws StateDirectoryException when such a process still uses it, it is accessible to others than its owner, a
      *     newer unibus has written it, or it cannot be created or read
      */
-    public static StateDirectory open(Path directory, Duration patience) {
+    public static StateDirectory open(Path directory, Duration timeout) {
         try {
             createIfMissing(directory);
             StateFormat format = new StateFormat(directory);
@@ -60,7 +60,7 @@ public final class StateDirectory implements AutoCloseable {
             createIfMissing(rooms);
             Path path = directory.toRealPath();
             Path roomsPath = path.resolve(rooms.getFileName());
-            StateLocks locks = StateLocks.open(path, patience);
+            StateLocks locks = StateLocks.open(path, timeout);
             try {
                 format.claim(locks); // checks again: the process that had the lock may have been a newer one
             } catch (StateDirectoryException e) {

@@ -40,7 +40,7 @@ public final class UnibusClientBuilder {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LONGEST_DRAIN = Duration.ofDays(365);
     /** The time to wait for another process with the same identity to end. */
-    private static final Duration STATE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration STATE_TIMEOUT = Duration.ofSeconds(5);
 
     private final URI url;
     private final @Nullable Profile profile;
@@ -258,7 +258,7 @@ public final class UnibusClientBuilder {
             ClientLog.info("nothing is stored: each room is trusted on first use");
             return new ClientState(new MemoryPins(), new TransientRoomMemory(), () -> {});
         }
-        return StateDirectory.open(directory, STATE_PATIENCE).state();
+        return StateDirectory.open(directory, STATE_TIMEOUT).state();
     }
 
     private static void warnOfForeignNonce() {

@@ -47,7 +47,7 @@ final class LayersTest {
             "file",
             "room");
 
-    private static final int MOST_FILES = 55;
+    private static final int MAX_FILES = 55;
 
     private static final JavaClasses MODULE = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -152,7 +152,7 @@ final class LayersTest {
         assertThat(MODULE.stream()
                         .collect(Collectors.groupingBy(
                                 JavaClass::getPackageName, Collectors.mapping(LayersTest::fileOf, Collectors.toSet()))))
-                .allSatisfy((name, files) -> assertThat(files).as(name).hasSizeLessThanOrEqualTo(MOST_FILES));
+                .allSatisfy((name, files) -> assertThat(files).as(name).hasSizeLessThanOrEqualTo(MAX_FILES));
     }
 
     private static String fileOf(JavaClass type) {

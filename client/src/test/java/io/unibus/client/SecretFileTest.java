@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SecretFileTest {
-    private static final int MOST_BYTES = 100;
+    private static final int MAX_BYTES = 100;
 
     @TempDir
     private Path directory;
@@ -22,7 +22,7 @@ class SecretFileTest {
     void fileReplacedAfterItsCheckIsCheckedAgain() throws IOException {
         Path file = Files.writeString(directory.resolve("secret"), "first");
         List<String> checked = new ArrayList<>();
-        byte[] read = SecretFile.read(file, MOST_BYTES, () -> {
+        byte[] read = SecretFile.read(file, MAX_BYTES, () -> {
             checked.add(Files.readString(file));
             if (checked.size() == 1) {
                 replace(file, "second");
@@ -35,7 +35,7 @@ class SecretFileTest {
     @Test
     void fileReplacedAgainAndAgainIsRefused() throws IOException {
         Path file = Files.writeString(directory.resolve("secret"), "first");
-        assertThatThrownBy(() -> SecretFile.read(file, MOST_BYTES, () -> replace(file, "other")))
+        assertThatThrownBy(() -> SecretFile.read(file, MAX_BYTES, () -> replace(file, "other")))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("replaced");
     }

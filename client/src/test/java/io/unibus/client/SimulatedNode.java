@@ -37,7 +37,7 @@ final class SimulatedNode {
     private static final int FRAMES_OF_PAGE = 4;
 
     /** The number of waiting tasks at which a request takes no time, which bounds the stack. */
-    private static final int MOST_WAITING = 8;
+    private static final int MAX_WAITING = 8;
 
     private static final Duration LONGEST_REVOCATION = Duration.ofSeconds(1);
 
@@ -125,7 +125,7 @@ final class SimulatedNode {
     }
 
     private void travel(SimulatedNetwork network) {
-        if (time.depth() < MOST_WAITING) {
+        if (time.depth() < MAX_WAITING) {
             time.pass(time.upTo(network.longestDelay));
         }
     }

@@ -115,18 +115,18 @@ final class StateDirectoryTest {
     @Test
     void processThatLocksTheWholeDirectoryIsWaitedFor() throws Exception {
         StateDirectory.open(directory, Duration.ZERO).close();
-        Duration patience = Duration.ofMillis(100);
+        Duration timeout = Duration.ofMillis(100);
         Process user = startUser("lock-whole");
         try (BufferedReader output = reader(user)) {
             assertThat(output.readLine()).isEqualTo("locked true");
             long begin = System.nanoTime();
 
             assertThatExceptionOfType(StateDirectoryException.class)
-                    .isThrownBy(() -> StateDirectory.open(directory, patience))
+                    .isThrownBy(() -> StateDirectory.open(directory, timeout))
                     .withMessageStartingWith("the state directory " + directory + " is in use by a process that")
                     .matches(StateDirectoryException::isInUse);
 
-            assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(patience.toNanos());
+            assertThat(System.nanoTime() - begin).isGreaterThanOrEqualTo(timeout.toNanos());
             user.getOutputStream().close();
             StateDirectory.open(directory, Duration.ofSeconds(30)).close();
         } finally {

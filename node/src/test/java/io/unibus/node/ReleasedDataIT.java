@@ -60,7 +60,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * {@code ReleasedExamplesIT} runs the examples of 0.0.
  */
 final class ReleasedDataIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -166,7 +166,7 @@ final class ReleasedDataIT {
             log.subscribe(From.saved("listen"), message -> unread.add(describe(message)));
 
             assertThat(read).hasSize(5).isEqualTo(stored);
-            assertThat(unread.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo(stored.get(3));
+            assertThat(unread.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo(stored.get(3));
         }
     }
 
@@ -183,13 +183,13 @@ final class ReleasedDataIT {
             Polling.everyMillis(10)
                     .await(
                             "the conversion",
-                            PATIENCE,
+                            TIMEOUT,
                             () -> account.jetStreamManagement()
                                     .getStreamNames(BusSubjects.ALL_WRITTEN)
                                     .isEmpty());
             BusRoom log = bob.room("team.log");
 
-            log.publish("after the upgrade").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            log.publish("after the upgrade").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
             try (MessageHistory history = log.history(From.beginning())) {
                 assertThat(history).extracting(RoomMessage::text).hasSize(6).endsWith("after the upgrade");
@@ -262,7 +262,7 @@ final class ReleasedDataIT {
     private void assertSharedRoomContinues(ReleaseFixture fixture, TestNode node) throws Exception {
         try (UnibusClient bob = UnibusClient.connect(node.http(), fixture.seed("bob"))) {
             BusRoom shared = bob.room("team.shared");
-            shared.publish("after the upgrade").get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            shared.publish("after the upgrade").get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
 
             List<RoomMessage> read = new ArrayList<>();
             try (MessageHistory history = shared.history(From.beginning())) {
@@ -291,7 +291,7 @@ final class ReleasedDataIT {
             assertThat(resultOf(jobs, "waiting")).isEqualTo("waiting!");
             assertThat(resultOf(jobs, "late")).isEqualTo("late!");
             assertThat(jobs.submit(JobRequest.to("write").key("stepped"))
-                            .await(PATIENCE)
+                            .await(TIMEOUT)
                             .text())
                     .isEqualTo("stored draft");
             assertThat(jobs.schedules())
@@ -300,7 +300,7 @@ final class ReleasedDataIT {
             if (fixture.store().equals("kv")) {
                 assertThat(directory.resolve("large.txt"))
                         .hasBinaryContent(jobs.submit(JobRequest.to("copy").key("large"))
-                                .await(PATIENCE)
+                                .await(TIMEOUT)
                                 .bytes());
             }
         }
@@ -334,7 +334,7 @@ final class ReleasedDataIT {
     }
 
     private static String resultOf(JobQueue jobs, String key) {
-        return jobs.submit(JobRequest.to("shout").key(key)).await(PATIENCE).text();
+        return jobs.submit(JobRequest.to("shout").key(key)).await(TIMEOUT).text();
     }
 
     /** Asserts that the invitation admits its joiner. No invitation lasts more than a year: after that it must be refused. */
@@ -351,7 +351,7 @@ final class ReleasedDataIT {
                     .contains(invitation.id());
             if (invitation.expiresAt().isAfter(Instant.now())) {
                 assertThat(frank.invitationStrings().redeem(invitation)).contains(new Handle("frank"));
-                assertThat(frank.invitationStrings().awaitAdmission(invitation, PATIENCE))
+                assertThat(frank.invitationStrings().awaitAdmission(invitation, TIMEOUT))
                         .isTrue();
             } else {
                 assertThatThrownBy(() -> frank.invitationStrings().redeem(invitation))
@@ -369,7 +369,7 @@ final class ReleasedDataIT {
                     .header(
                             "Unibus-Endpoint",
                             fixture.identity(then.caller()).endpoint().nkey())
-                    .timeout(PATIENCE)
+                    .timeout(TIMEOUT)
                     .build();
             HttpResponse<String> now = http.send(request, HttpResponse.BodyHandlers.ofString());
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 final class RoomOwnersIT {
     private static final int CHANGES = Integer.getInteger("unibus.changes", 60);
-    private static final int MOST_GUESTS = 8;
+    private static final int MAX_GUESTS = 8;
 
     private final SecureRandom random = new SecureRandom();
     private final AtomicInteger begun = new AtomicInteger();
@@ -111,7 +111,7 @@ final class RoomOwnersIT {
         int kind = choice.nextInt(3);
         if (kind == 0 || (kind == 1 && guests.isEmpty())) {
             client.rekey(room);
-        } else if (kind == 1 || guests.size() >= MOST_GUESTS) {
+        } else if (kind == 1 || guests.size() >= MAX_GUESTS) {
             remove(client, room, guests.get(choice.nextInt(guests.size())));
         } else {
             client.invite(room, identity().endpoint(), MemberRole.MEMBER);

@@ -17,10 +17,10 @@ import java.util.stream.Collectors;
  * @param clientId its {@code client_id}
  */
 public record GrantRequest(String serverId, long clientId, List<RoomId> rooms) {
-    public static final int MOST_ROOMS = 500;
+    public static final int MAX_ROOMS = 500;
 
     /** More than the longest valid request takes. */
-    private static final int MOST_BYTES = 1 << 16;
+    private static final int MAX_BYTES = 1 << 16;
 
     private static final String TOKEN_PREFIX = "rooms:";
 
@@ -30,7 +30,7 @@ public record GrantRequest(String serverId, long clientId, List<RoomId> rooms) {
     /** @throws MalformedException when it names too many rooms */
     public GrantRequest {
         rooms = List.copyOf(rooms);
-        if (rooms.size() > MOST_ROOMS) {
+        if (rooms.size() > MAX_ROOMS) {
             throw malformed();
         }
     }
@@ -60,7 +60,7 @@ public record GrantRequest(String serverId, long clientId, List<RoomId> rooms) {
 
     /** @throws MalformedException when the bytes have another form */
     public static GrantRequest parse(byte[] bytes) {
-        if (bytes.length > MOST_BYTES) {
+        if (bytes.length > MAX_BYTES) {
             throw malformed();
         }
         String[] fields = new String(bytes, StandardCharsets.US_ASCII).split(" ", -1);
@@ -78,8 +78,7 @@ public record GrantRequest(String serverId, long clientId, List<RoomId> rooms) {
 
     private static MalformedException malformed() {
         return new MalformedException(
-                "request",
-                "a request for rooms is SERVER_ID CLIENT_ID ROOM,ROOM with at most " + MOST_ROOMS + " rooms");
+                "request", "a request for rooms is SERVER_ID CLIENT_ID ROOM,ROOM with at most " + MAX_ROOMS + " rooms");
     }
 
     public byte[] toBytes() {

@@ -15,9 +15,9 @@ public record HistoryPolicy(Duration maxAge, long maxBytes) {
     /** The minimum of {@code maxBytes}. */
     public static final long LEAST_BYTES = 1L << 20;
 
-    private static final long MOST_BYTES = 1L << 40;
+    private static final long MAX_BYTES = 1L << 40;
     private static final Duration LEAST_AGE = Duration.ofMinutes(1);
-    private static final Duration MOST_AGE = Duration.ofDays(3650);
+    private static final Duration MAX_AGE = Duration.ofDays(3650);
 
     private static final Pattern AGE_FORM = Pattern.compile("([0-9]{1,9})([smhd])");
     private static final long MINUTE = 60;
@@ -27,13 +27,13 @@ public record HistoryPolicy(Duration maxAge, long maxBytes) {
     /** @throws MalformedException when a component is out of its range */
     public HistoryPolicy {
         if (maxAge.compareTo(LEAST_AGE) < 0
-                || maxAge.compareTo(MOST_AGE) > 0
+                || maxAge.compareTo(MAX_AGE) > 0
                 || !maxAge.equals(maxAge.truncatedTo(ChronoUnit.SECONDS))) {
             throw new MalformedException("history", "max_age must be whole seconds, from 1m to 3650d");
         }
-        if (maxBytes < LEAST_BYTES || maxBytes > MOST_BYTES) {
+        if (maxBytes < LEAST_BYTES || maxBytes > MAX_BYTES) {
             throw new MalformedException(
-                    "history", "max_bytes must be from " + LEAST_BYTES + " (1 MiB) to " + MOST_BYTES + " (1 TiB)");
+                    "history", "max_bytes must be from " + LEAST_BYTES + " (1 MiB) to " + MAX_BYTES + " (1 TiB)");
         }
     }
 

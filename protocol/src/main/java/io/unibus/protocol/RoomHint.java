@@ -11,17 +11,17 @@ public final class RoomHint {
     public static final String HEADER = "Unibus-Changed";
 
     /** The largest number of rooms in a hint, and in a request for their entries in a member's list. */
-    public static final int MOST_ROOMS = 50;
+    public static final int MAX_ROOMS = 50;
 
     private RoomHint() {}
 
     /** Returns the value of the header; empty if the rooms are too many. */
     public static Optional<String> header(Collection<RoomId> rooms) {
-        return rooms.size() > MOST_ROOMS ? Optional.empty() : Optional.of(GrantRequest.loginToken(rooms));
+        return rooms.size() > MAX_ROOMS ? Optional.empty() : Optional.of(GrantRequest.loginToken(rooms));
     }
 
     /** Returns the rooms that a value of the header names; empty if it has another form. */
     public static Optional<List<RoomId>> rooms(String header) {
-        return GrantRequest.roomsOfToken(header).filter(rooms -> rooms.size() <= MOST_ROOMS);
+        return GrantRequest.roomsOfToken(header).filter(rooms -> rooms.size() <= MAX_ROOMS);
     }
 }

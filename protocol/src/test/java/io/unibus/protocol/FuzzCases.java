@@ -12,7 +12,7 @@ import java.util.Random;
 public final class FuzzCases {
     private static final long USUAL_SEED = 20_261_128;
     /** The maximum memory of one case: far more than any needs, and far less than a damaged length can request. */
-    private static final long MOST_BYTES = 1 << 20;
+    private static final long MAX_BYTES = 1 << 20;
 
     private static final com.sun.management.ThreadMXBean THREADS =
             (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -40,7 +40,7 @@ public final class FuzzCases {
             long seedOfCase = seeds.nextLong();
             try {
                 long allocated = allocatedBy(test, seedOfCase);
-                if (allocated >= MOST_BYTES) { // the first case of its kind loads classes
+                if (allocated >= MAX_BYTES) { // the first case of its kind loads classes
                     allocated = allocatedBy(test, seedOfCase);
                 }
                 most = Math.max(most, allocated);
@@ -49,7 +49,7 @@ public final class FuzzCases {
             }
         }
         System.out.println(property + ": " + cases + " cases of seed " + seed + ", at most " + most + " bytes each");
-        assertThat(most).isLessThan(MOST_BYTES);
+        assertThat(most).isLessThan(MAX_BYTES);
         return cases;
     }
 

@@ -28,7 +28,7 @@ final class GrantRequestTest {
 
     @Test
     void largestRequestIsReadBack() {
-        GrantRequest largest = new GrantRequest("N".repeat(56), Integer.MAX_VALUE, longIds(GrantRequest.MOST_ROOMS));
+        GrantRequest largest = new GrantRequest("N".repeat(56), Integer.MAX_VALUE, longIds(GrantRequest.MAX_ROOMS));
 
         assertThat(GrantRequest.parse(largest.toBytes())).isEqualTo(largest);
     }

@@ -30,8 +30,8 @@ import java.util.UUID;
 /** A job of the service {@code test} that runs a handler without a node. Set it up before the handler runs. It keeps its steps from one run to the next. */
 public final class FakeJob implements IncomingJob {
     private static final CallPart EMPTY = new CallPart(MessageType.TEXT, new byte[0]);
-    private static final int MOST_STEPS = 1_000;
-    private static final int MOST_LENGTH = 256;
+    private static final int MAX_STEPS = 1_000;
+    private static final int MAX_LENGTH = 256;
 
     private final JobContent content;
     private String id = randomId();
@@ -213,7 +213,7 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public synchronized void progress(String text) {
-        if (text.getBytes(StandardCharsets.UTF_8).length > MOST_LENGTH) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_LENGTH) {
             throw new MalformedException("progress", "it has at most 256 bytes: store larger values as steps");
         }
         reports.add(text);
@@ -221,7 +221,7 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public synchronized Optional<CallPart> findStep(String name) {
-        if (name.isEmpty() || name.length() > MOST_LENGTH) {
+        if (name.isEmpty() || name.length() > MAX_LENGTH) {
             throw new MalformedException("step", "it must have 1 to 256 characters of Unicode");
         }
         requireRunning();
@@ -230,7 +230,7 @@ public final class FakeJob implements IncomingJob {
 
     @Override
     public synchronized CallPart storeStep(String name, MessageType type, byte[] bytes) {
-        if (findStep(name).isEmpty() && steps.size() >= MOST_STEPS) {
+        if (findStep(name).isEmpty() && steps.size() >= MAX_STEPS) {
             throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
         }
         return steps.computeIfAbsent(name, first -> limited(type, bytes));

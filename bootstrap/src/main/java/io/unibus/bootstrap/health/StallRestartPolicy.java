@@ -11,12 +11,12 @@ import java.util.function.DoubleSupplier;
 final class StallRestartPolicy {
     private static final long MIN_USABLE_BYTES = 64L << 20;
     /** The time before a restart if the disk was full. */
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(5).toNanos();
+    private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
     /**
      * The shortest time before a restart in other cases. The longest measured election took 9 seconds, and a restart
      * would only prolong it.
      */
-    private static final long LONG_PATIENCE_NANOS = Duration.ofSeconds(20).toNanos();
+    private static final long LONG_TIMEOUT_NANOS = Duration.ofSeconds(20).toNanos();
 
     private static final Duration MIN_CHILD_AGE = Duration.ofSeconds(20);
     private static final long COOL_DOWN_NANOS = Duration.ofSeconds(30).toNanos();
@@ -25,7 +25,7 @@ final class StallRestartPolicy {
 
     private final DoubleSupplier random;
     private Optional<Long> troubledSince = Optional.empty();
-    private long longPatience;
+    private long longTimeout;
     private Optional<Long> wellSince = Optional.empty();
     private Optional<Long> lastRestart = Optional.empty();
     private boolean diskWasFull;
@@ -79,10 +79,10 @@ final class StallRestartPolicy {
         }
         if (troubledSince.isEmpty()) {
             troubledSince = Optional.of(now);
-            longPatience = LONG_PATIENCE_NANOS + (long) (random.getAsDouble() * LONG_PATIENCE_NANOS);
+            longTimeout = LONG_TIMEOUT_NANOS + (long) (random.getAsDouble() * LONG_TIMEOUT_NANOS);
         }
         long since = troubledSince.get();
-        boolean patient = now - since < (diskWasFull ? PATIENCE_NANOS : longPatience);
+        boolean patient = now - since < (diskWasFull ? TIMEOUT_NANOS : longTimeout);
         boolean cooling = lastRestart.map(last -> now - last < COOL_DOWN_NANOS).orElse(false);
         if (patient || cooling || observation.childAge().compareTo(MIN_CHILD_AGE) < 0 || givenUp) {
             return Optional.empty();

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 
 /** Gives calls and jobs to a backend, and tells the operator of those that fail. Thread-safe. */
 final class BackendHandler {
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 5000;
     /** A signal that goes to both may end the backend before this process has handled it. */
@@ -23,19 +23,19 @@ final class BackendHandler {
 
     private final ServiceBackend backend;
     private final Consumer<String> operator;
-    private final Duration patience;
+    private final Duration timeout;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final RunningAttempts attempts = new RunningAttempts();
 
     BackendHandler(ServiceBackend backend, Consumer<String> operator) {
-        this(backend, operator, PATIENCE);
+        this(backend, operator, TIMEOUT);
     }
 
-    /** @param patience the time for which one attempt at a job waits for a backend that is down */
-    BackendHandler(ServiceBackend backend, Consumer<String> operator, Duration patience) {
+    /** @param timeout the time for which one attempt at a job waits for a backend that is down */
+    BackendHandler(ServiceBackend backend, Consumer<String> operator, Duration timeout) {
         this.backend = backend;
         this.operator = operator;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Leaves each job that fails from now on to its next attempt, since the stop may be the cause. */
@@ -119,7 +119,7 @@ final class BackendHandler {
         return failure instanceof CallException call ? call : new CallException(CallException.FAILED, text);
     }
 
-    /** Sets the result. Tries again while the backend is down, until the patience is over or the stop begins. */
+    /** Sets the result. Tries again while the backend is down, until the timeout is over or the stop begins. */
     private void runWhenUp(IncomingJob job, boolean isInQueue) throws IOException, InterruptedException {
         long start = System.nanoTime();
         for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
@@ -132,9 +132,9 @@ final class BackendHandler {
                 return;
             } catch (BackendDownException e) {
                 if (pause == FIRST_PAUSE_MILLIS) {
-                    tell(task, "waits for at most " + patience.toSeconds() + " s", e);
+                    tell(task, "waits for at most " + timeout.toSeconds() + " s", e);
                 }
-                if (System.nanoTime() - start >= patience.toNanos() || stopping.await(pause, TimeUnit.MILLISECONDS)) {
+                if (System.nanoTime() - start >= timeout.toNanos() || stopping.await(pause, TimeUnit.MILLISECONDS)) {
                     throw e;
                 }
             }

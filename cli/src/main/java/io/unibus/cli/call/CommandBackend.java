@@ -26,22 +26,22 @@ import org.slf4j.LoggerFactory;
 final class CommandBackend implements ServiceBackend {
     private static final Logger log = LoggerFactory.getLogger(CommandBackend.class);
     private static final int PIECE_BYTES = 64 * 1024;
-    private static final Duration OUTPUT_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern TASK_VARIABLE =
             Pattern.compile("CALL_HEADER_.*|JOB_ID|JOB_ATTEMPT|" + AttemptSocket.VARIABLE);
 
     private final List<String> words;
-    private final Duration outputPatience;
+    private final Duration outputTimeout;
     private final Set<ProcessTree> running = ConcurrentHashMap.newKeySet();
 
     CommandBackend(List<String> words) {
-        this(words, OUTPUT_PATIENCE);
+        this(words, OUTPUT_TIMEOUT);
     }
 
-    /** @param outputPatience limits the wait for the end of the output after the command has exited */
-    CommandBackend(List<String> words, Duration outputPatience) {
+    /** @param outputTimeout limits the wait for the end of the output after the command has exited */
+    CommandBackend(List<String> words, Duration outputTimeout) {
         this.words = List.copyOf(words);
-        this.outputPatience = outputPatience;
+        this.outputTimeout = outputTimeout;
     }
 
     @Override
@@ -75,7 +75,7 @@ final class CommandBackend implements ServiceBackend {
                 var unusedToo = task.job().map(job -> bodyFailure.thenRun(tree::end));
                 DaemonThreads.start(
                         "serve-input", () -> feed(task.body(), tree.command().getOutputStream(), bodyFailure));
-                boolean isComplete = new CommandOutput(tree, pipe.source(), outputPatience).copyTo(reply);
+                boolean isComplete = new CommandOutput(tree, pipe.source(), outputTimeout).copyTo(reply);
                 int exitCode = tree.command().waitFor();
                 if (bodyFailure.isDone()) {
                     throw bodyFailure.join();

@@ -24,17 +24,17 @@ final class CommandOutput {
 
     private final ProcessTree tree;
     private final ReadableByteChannel pipe;
-    private final Duration patience;
+    private final Duration timeout;
     private final BlockingQueue<ByteBuffer> pieces = new ArrayBlockingQueue<>(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean isAwaitingOutput;
     private volatile boolean isComplete;
 
-    /** @param patience limits the sum of all waits for output after the exit; waits for the caller do not count */
-    CommandOutput(ProcessTree tree, ReadableByteChannel pipe, Duration patience) {
+    /** @param timeout limits the sum of all waits for output after the exit; waits for the caller do not count */
+    CommandOutput(ProcessTree tree, ReadableByteChannel pipe, Duration timeout) {
         this.tree = tree;
         this.pipe = pipe;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Copies the output, and returns whether all of its writers have closed it by themselves. */
@@ -81,7 +81,7 @@ final class CommandOutput {
     private void endAfterExit() {
         try {
             tree.command().waitFor();
-            long polls = patience.dividedBy(POLL);
+            long polls = timeout.dividedBy(POLL);
             while (polls > 0 && !ended.await(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
                 polls -= isAwaitingOutput ? 1 : 0;
             }

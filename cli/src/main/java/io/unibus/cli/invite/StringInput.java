@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** Reads an invitation string from standard input, in as many lines as it takes, and no further. */
 final class StringInput {
-    private static final int MOST_BYTES = 64 << 10;
+    private static final int MAX_BYTES = 64 << 10;
 
     private StringInput() {}
 
@@ -28,7 +28,7 @@ final class StringInput {
         });
         StringBuilder text = new StringBuilder();
         try {
-            for (int next = input.read(); next >= 0 && text.length() < MOST_BYTES; next = input.read()) {
+            for (int next = input.read(); next >= 0 && text.length() < MAX_BYTES; next = input.read()) {
                 boolean isEmptyLine = text.isEmpty() || text.charAt(text.length() - 1) == '\n';
                 text.append((char) next);
                 if (next != '\n') {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * of a slow writer does not wait for the next. Used by one thread, which closes it.
  */
 final class LineBatches implements AutoCloseable {
-    private static final int MOST_LINES = 1_000;
-    private static final int MOST_BYTES = 2 << 20;
+    private static final int MAX_LINES = 1_000;
+    private static final int MAX_BYTES = 2 << 20;
 
     /** A line that is not empty, with its number in the input. */
     @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
@@ -90,7 +90,7 @@ final class LineBatches implements AutoCloseable {
     }
 
     private synchronized void add(NumberedLine line) throws InterruptedException {
-        while (lines.size() >= MOST_LINES || bytes >= MOST_BYTES) {
+        while (lines.size() >= MAX_LINES || bytes >= MAX_BYTES) {
             wait();
         }
         lines.add(line);

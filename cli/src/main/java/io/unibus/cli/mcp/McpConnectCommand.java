@@ -64,7 +64,7 @@ final class McpConnectCommand extends BusRoomCommand {
             converter = TimeConverters.ToDuration.class,
             description =
                     "Over stdio, let a request wait this long for a node and a server with a free slot. Default: 10s.")
-    private Duration patience = Duration.ofSeconds(10);
+    private Duration timeout = Duration.ofSeconds(10);
 
     @Option(
             names = "--http",
@@ -114,7 +114,7 @@ final class McpConnectCommand extends BusRoomCommand {
         LateConnection connection =
                 new LateConnection(() -> connect(identity, notices), bus -> serverIn(roomIn(bus), service));
         StdioBridge bridge =
-                new StdioBridge(connection, patience, new FileOutputStream(FileDescriptor.out), notices::tell);
+                new StdioBridge(connection, timeout, new FileOutputStream(FileDescriptor.out), notices::tell);
         Runnable end = () -> {
             bridge.close();
             connection.close();

@@ -76,7 +76,7 @@ final class PortConnectCommand extends BusRoomCommand {
             paramLabel = "TIME",
             converter = TimeConverters.ToDuration.class,
             description = "At the start, wait this long for NAME to be offered. Default: 1m.")
-    private Duration patience = Duration.ofMinutes(1);
+    private Duration timeout = Duration.ofMinutes(1);
 
     @Option(
             names = "--token-file",
@@ -130,11 +130,11 @@ final class PortConnectCommand extends BusRoomCommand {
             try {
                 return RemotePort.find(room, name, from, peer().state().get(), notices::tell);
             } catch (CallException e) {
-                if (Duration.ofNanos(System.nanoTime() - start).compareTo(patience) >= 0) {
+                if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0) {
                     throw new FatalException(ExitCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
                 }
                 if (isFirst) {
-                    notices.tell("waiting up to " + patience.toSeconds() + " s, since " + e.getMessage());
+                    notices.tell("waiting up to " + timeout.toSeconds() + " s, since " + e.getMessage());
                 }
                 LockSupport.parkNanos(POLL.toNanos());
             }

@@ -65,8 +65,8 @@ final class PortExposeCommand extends BusRoomCommand {
             converter = ArgumentConverters.ToCount.class,
             description =
                     "Carry this many connections or HTTP requests at once, and refuse further ones. Default and maximum: "
-                            + PortService.MOST_CONNECTIONS + ".")
-    private long concurrency = PortService.MOST_CONNECTIONS;
+                            + PortService.MAX_CONNECTIONS + ".")
+    private long concurrency = PortService.MAX_CONNECTIONS;
 
     @Option(
             names = "--description",
@@ -127,10 +127,10 @@ final class PortExposeCommand extends BusRoomCommand {
     }
 
     private ServiceOffer offer(PortService.Form form) {
-        if (concurrency > PortService.MOST_CONNECTIONS) {
+        if (concurrency > PortService.MAX_CONNECTIONS) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "--concurrency is at most " + PortService.MOST_CONNECTIONS
+                    "--concurrency is at most " + PortService.MAX_CONNECTIONS
                             + ": for more connections, expose the server under a second name");
         }
         return ServiceOffer.named(new PortService(name, form).service())

@@ -44,7 +44,7 @@ import javax.net.ssl.SSLException;
  * }</pre>
  */
 public final class BusJoiner {
-    private static final Duration STATE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration STATE_TIMEOUT = Duration.ofSeconds(5);
 
     /** Ends the name of the file that keeps a new identity from before the string is used until the profile is written. */
     private static final String PENDING = ".joining";
@@ -55,29 +55,29 @@ public final class BusJoiner {
      * Uses a string, and waits for the admission to its room. Makes the profile with a new identity, or else uses the identity in
      * it. Harmless to repeat, also after any failure: an identity that may have used the string is kept and used again.
      *
-     * @param patience the longest wait for the inviter, who may also admit the joiner afterwards
+     * @param timeout the longest wait for the inviter, who may also admit the joiner afterwards
      * @throws ProblemException with a code as in {@link InvitationStrings}, or {@code invitation-of-other-bus} when the
      *     profile is of another bus and stays as it is
      * @throws UntrustedNodeException when the server has no certificate of the string's authority for its name
      */
-    public static JoinResult join(InvitationString string, Path profileFile, Duration patience) {
+    public static JoinResult join(InvitationString string, Path profileFile, Duration timeout) {
         InvitationToken token = InvitationToken.parse(string.reveal());
         boolean isNew = !Files.exists(profileFile);
         try {
-            return joinWith(isNew ? enrol(token, profileFile) : Profile.load(profileFile), isNew, string, patience);
+            return joinWith(isNew ? enrol(token, profileFile) : Profile.load(profileFile), isNew, string, timeout);
         } catch (ClientException e) {
             throw forJoiner(e, isNew);
         }
     }
 
-    private static JoinResult joinWith(Profile profile, boolean isNew, InvitationString string, Duration patience) {
+    private static JoinResult joinWith(Profile profile, boolean isNew, InvitationString string, Duration timeout) {
         InvitationToken token = InvitationToken.parse(string.reveal());
         return withStrings(profile, (control, strings) -> {
             Optional<Handle> handle = isOfBus(token.address(), profile)
                     ? strings.redeem(string)
                     : redeemIfKnown(strings, string, profile);
             return new JoinResult(
-                    withAllNodes(profile, control), isNew, handle, strings.awaitAdmission(string, patience));
+                    withAllNodes(profile, control), isNew, handle, strings.awaitAdmission(string, timeout));
         });
     }
 
@@ -104,13 +104,13 @@ public final class BusJoiner {
     }
 
     /** Waits longer for an admission that {@link #join} has not seen; see {@link InvitationStrings#awaitAdmission}. */
-    public static boolean awaitAdmission(InvitationString string, Profile profile, Duration patience) {
-        return withStrings(profile, (control, strings) -> strings.awaitAdmission(string, patience));
+    public static boolean awaitAdmission(InvitationString string, Profile profile, Duration timeout) {
+        return withStrings(profile, (control, strings) -> strings.awaitAdmission(string, timeout));
     }
 
     private static <T> T withStrings(Profile profile, BiFunction<ControlPlaneClient, InvitationStrings, T> action) {
         ControlPlaneClient control = ControlPlaneClient.of(profile.urls(), profile.identity(), profile.trust());
-        try (StateDirectory state = StateDirectory.open(profile.stateDirectory(), STATE_PATIENCE)) {
+        try (StateDirectory state = StateDirectory.open(profile.stateDirectory(), STATE_TIMEOUT)) {
             return action.apply(control, new Rooms(control, profile.identity(), state).invitationStrings());
         }
     }

@@ -23,7 +23,7 @@ public final class ChatServer implements LoopbackServer.Handler {
     private static final int REQUEST_BYTES = 8 << 20;
 
     /** Leaves two of a browser's six connections to an origin for requests. */
-    private static final int MOST_FEEDS = 4;
+    private static final int MAX_FEEDS = 4;
 
     private static final String FEED = "/api/feed";
 
@@ -71,7 +71,7 @@ public final class ChatServer implements LoopbackServer.Handler {
         try (PageFeed feed = new PageFeed(gateway, operations)) {
             synchronized (feeds) {
                 feeds.add(feed);
-                if (feeds.size() > MOST_FEEDS) {
+                if (feeds.size() > MAX_FEEDS) {
                     Optional.ofNullable(feeds.poll()).ifPresent(PageFeed::displace);
                 }
             }

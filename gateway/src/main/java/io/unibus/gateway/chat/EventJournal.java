@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * flood of others pushes out the state of the connection, or of a room. Thread-safe.
  */
 public final class EventJournal {
-    static final int MOST_EVENTS = 500;
+    static final int MAX_EVENTS = 500;
 
     private final InstantSource clock;
 
@@ -38,7 +38,7 @@ public final class EventJournal {
     public synchronized void add(JsonMap event) {
         JsonMap entry = event.with("number", ++count).with("at", clock.instant().toString());
         recent.put(count, entry);
-        recent.remove(count - MOST_EVENTS);
+        recent.remove(count - MAX_EVENTS);
         switch (event.requiredText("kind")) {
             case "connected", "disconnected" -> lasting.put("connection", entry);
             case "room-joined", "room-left" -> lasting.put("room " + event.requiredText("room_id"), entry);

@@ -26,9 +26,9 @@ import java.util.stream.Collectors;
  *     found at any depth
  */
 record JobSearch(String phase, String service, String text, int offset, int limit, int depth) {
-    private static final int MOST_LISTED = 100;
-    private static final int MOST_SKIPPED = 10_000_000;
-    private static final int MOST_DEPTH = 10_000;
+    private static final int MAX_LISTED = 100;
+    private static final int MAX_SKIPPED = 10_000_000;
+    private static final int MAX_DEPTH = 10_000;
     private static final Pattern WHOLE_ID = Pattern.compile("[0-9a-f]{32}");
 
     static JobSearch read(JsonMap params) {
@@ -36,9 +36,9 @@ record JobSearch(String phase, String service, String text, int offset, int limi
                 params.text("phase").orElse(""),
                 params.text("service").orElse(""),
                 params.text("text").orElse("").strip().toLowerCase(Locale.ROOT),
-                count(params, "offset", MOST_SKIPPED),
-                count(params, "limit", MOST_LISTED),
-                count(params, "depth", MOST_DEPTH));
+                count(params, "offset", MAX_SKIPPED),
+                count(params, "limit", MAX_LISTED),
+                count(params, "depth", MAX_DEPTH));
     }
 
     private static int count(JsonMap params, String name, int most) {

@@ -22,7 +22,7 @@ import java.util.UUID;
  */
 final class PageFeed implements AutoCloseable {
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
-    private static final int MOST_QUEUED = 1024;
+    private static final int MAX_QUEUED = 1024;
     private static final JsonMap DISPLACED = Json.object().with("displaced", true);
 
     private record Line(JsonMap content, Runnable whenWritten) {}
@@ -100,7 +100,7 @@ final class PageFeed implements AutoCloseable {
 
     private final class Inbox extends QueuedOutlet<Line> {
         Inbox() {
-            super(MOST_QUEUED, 0);
+            super(MAX_QUEUED, 0);
         }
 
         private JsonMap about(Json id) {

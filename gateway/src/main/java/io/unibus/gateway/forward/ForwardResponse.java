@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** A response whose body is still arriving. One thread reads it; any thread may close it, which ends the exchange at once. */
 public final class ForwardResponse implements AutoCloseable {
-    private static final Duration UPLOAD_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration UPLOAD_TIMEOUT = Duration.ofSeconds(10);
 
     private final ServerResponse response;
     private final ServerConnection connection;
@@ -51,11 +51,11 @@ public final class ForwardResponse implements AutoCloseable {
      * when the server closes, or when it has taken nothing for 10 s.
      */
     public void awaitUpload() throws IOException, InterruptedException {
-        awaitUpload(UPLOAD_PATIENCE);
+        awaitUpload(UPLOAD_TIMEOUT);
     }
 
-    void awaitUpload(Duration patience) throws IOException, InterruptedException {
-        sender.await(patience);
+    void awaitUpload(Duration timeout) throws IOException, InterruptedException {
+        sender.await(timeout);
     }
 
     @Override

@@ -16,7 +16,7 @@ public record HttpTarget(URI url) {
     private static final Pattern UPWARDS = Pattern.compile("\\\\|/ *+\\.\\.[. +]*+([/;?#\\p{Cntrl}]|$)");
 
     private static final Pattern ESCAPE = Pattern.compile("%(?:[uU]00)?(\\p{XDigit}{2})");
-    private static final int MOST_DECODINGS = 4;
+    private static final int MAX_DECODINGS = 4;
 
     /**
      * Parses a URL.
@@ -72,7 +72,7 @@ public record HttpTarget(URI url) {
         if (AMBIGUOUS.matcher(path).find()) {
             return false;
         }
-        for (int i = 0; i < MOST_DECODINGS && !UPWARDS.matcher(path).find(); i++) {
+        for (int i = 0; i < MAX_DECODINGS && !UPWARDS.matcher(path).find(); i++) {
             Matcher escapes = ESCAPE.matcher(path);
             if (!escapes.find()) {
                 return true;

@@ -150,17 +150,17 @@ final class RequestSender {
     }
 
     /** Waits until the body is sent, or the server has closed or has taken nothing for a time. */
-    void await(Duration patience) throws IOException, InterruptedException {
+    void await(Duration timeout) throws IOException, InterruptedException {
         Thread uploader = thread;
-        while (uploader != null && uploader.isAlive() && isTaken(patience)) {
+        while (uploader != null && uploader.isAlive() && isTaken(timeout)) {
             uploader.join(CHECK_INTERVAL.toMillis());
         }
         throwIfBodyFailed();
     }
 
-    private boolean isTaken(Duration patience) {
+    private boolean isTaken(Duration timeout) {
         return connection.isWritable()
-                && writingSince.stream().allMatch(since -> System.nanoTime() - since < patience.toNanos())
+                && writingSince.stream().allMatch(since -> System.nanoTime() - since < timeout.toNanos())
                 && (isTunnel || connection.isIdle());
     }
 }

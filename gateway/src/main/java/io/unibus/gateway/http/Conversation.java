@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  */
 final class Conversation implements AutoCloseable {
     private static final Json MAIN = Json.of(0);
-    private static final int MOST_QUEUED = 1024;
+    private static final int MAX_QUEUED = 1024;
 
     /** One thing that the session has said. */
     sealed interface Event {}
@@ -118,7 +118,7 @@ final class Conversation implements AutoCloseable {
         private volatile Optional<String> start = Optional.empty();
 
         Inbox() {
-            super(MOST_QUEUED, 0);
+            super(MAX_QUEUED, 0);
         }
 
         @Override

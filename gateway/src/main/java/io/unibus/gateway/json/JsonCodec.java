@@ -13,16 +13,16 @@ import java.util.Map;
 
 /** Reads and writes {@link Json}. */
 final class JsonCodec {
-    private static final int MOST_DEPTH = 128;
+    private static final int MAX_DEPTH = 128;
 
     /** A value takes a hundred times the memory of its shortest text, so a limit of bytes alone would not protect the heap. */
-    private static final int MOST_VALUES = 500_000;
+    private static final int MAX_VALUES = 500_000;
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CHARSET_DETECTION)
             .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(MOST_DEPTH)
+                    .maxNestingDepth(MAX_DEPTH)
                     .maxStringLength(Integer.MAX_VALUE) // the caller has limited the bytes
                     .build())
             .build();
@@ -42,10 +42,10 @@ final class JsonCodec {
 
     private static Json read(JsonParser parser) {
         try {
-            return new JsonTree<>(parser, MOST_VALUES, MODEL).read();
+            return new JsonTree<>(parser, MAX_VALUES, MODEL).read();
         } catch (StreamConstraintsException e) {
             throw new MalformedJsonException(
-                    "the JSON is deeper than " + MOST_DEPTH + " levels, or has too long a name or number");
+                    "the JSON is deeper than " + MAX_DEPTH + " levels, or has too long a name or number");
         } catch (IOException e) { // its message would quote the input
             throw new MalformedJsonException("this is no valid JSON in UTF-8, at byte "
                     + parser.currentLocation().getByteOffset());

@@ -40,9 +40,9 @@ final class FileOperations {
     private static final Semaphore TRANSFERS = new Semaphore(8, true);
 
     /** Bounds the memory of streams, which last as long as their programs like. */
-    private static final int MOST_READS = 64;
+    private static final int MAX_READS = 64;
 
-    private static final Semaphore READS = new Semaphore(MOST_READS);
+    private static final Semaphore READS = new Semaphore(MAX_READS);
 
     private FileOperations() {}
 
@@ -154,7 +154,7 @@ final class FileOperations {
     static void read(OpenRequest request, JsonMap params) {
         if (!READS.tryAcquire()) {
             throw new GatewayException(
-                    "overloaded", MOST_READS + " files are being read as streams: close some, or save them to paths");
+                    "overloaded", MAX_READS + " files are being read as streams: close some, or save them to paths");
         }
         try {
             answer(

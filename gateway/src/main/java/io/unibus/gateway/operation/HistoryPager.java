@@ -17,8 +17,8 @@ import java.util.Optional;
 /** Finds the last messages before a place. A history is read forwards, so it reads ever longer stretches, ever further back. */
 final class HistoryPager {
     private static final int DEFAULT_LIMIT = 50;
-    private static final int MOST_MESSAGES = 1000;
-    private static final int MOST_BYTES = 2 << 20;
+    private static final int MAX_MESSAGES = 1000;
+    private static final int MAX_BYTES = 2 << 20;
 
     private final OpenRequest request;
     private final BusRoom room;
@@ -34,7 +34,7 @@ final class HistoryPager {
     }
 
     static JsonMap page(OpenRequest request, JsonMap params) {
-        int limit = Params.count(params, "limit", MOST_MESSAGES).orElse(DEFAULT_LIMIT);
+        int limit = Params.count(params, "limit", MAX_MESSAGES).orElse(DEFAULT_LIMIT);
         Optional<HistoryPlace> before = HistoryPlace.read(params, "before", 0);
         return new HistoryPager(request, request.room(params), limit).read(before);
     }
@@ -70,7 +70,7 @@ final class HistoryPager {
                 }
                 stretch.add(JsonViews.message(room.subject(), message));
                 bytes += stretch.getLast().bytes();
-                while (stretch.size() + page.size() > limit || bytes > MOST_BYTES) {
+                while (stretch.size() + page.size() > limit || bytes > MAX_BYTES) {
                     bytes -= stretch.remove().bytes();
                     hasMore = true;
                 }

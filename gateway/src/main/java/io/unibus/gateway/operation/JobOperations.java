@@ -35,10 +35,10 @@ import java.util.function.Predicate;
 final class JobOperations {
     private static final Set<JobPhase> KEPT =
             Set.of(JobPhase.WAITING, JobPhase.DELAYED, JobPhase.RUNNING, JobPhase.FAILED);
-    private static final int MOST_SUBMITTED = 10_000;
+    private static final int MAX_SUBMITTED = 10_000;
 
     /** The size of a list that leaves room in a line for the rest of the response. */
-    private static final int MOST_LIST_BYTES = Content.LINE_BYTES - (1 << 20);
+    private static final int MAX_LIST_BYTES = Content.LINE_BYTES - (1 << 20);
 
     private JobOperations() {}
 
@@ -50,9 +50,9 @@ final class JobOperations {
 
     /** Stores the jobs before the first that is malformed or refused, so that the length of {@code accepted} names that one. */
     static void submitAll(OpenRequest request, JsonMap params) {
-        if (params.get("jobs").isEmpty() || params.array("jobs").size() > MOST_SUBMITTED) {
+        if (params.get("jobs").isEmpty() || params.array("jobs").size() > MAX_SUBMITTED) {
             throw GatewayException.invalidParams(
-                    "the field jobs must be an array of at most " + MOST_SUBMITTED + " jobs");
+                    "the field jobs must be an array of at most " + MAX_SUBMITTED + " jobs");
         }
         JobQueue jobs = request.room(params).jobs();
         List<JobRequest> wellFormed = new ArrayList<>();
@@ -133,7 +133,7 @@ final class JobOperations {
         for (JobDetails job : jobs) {
             JsonMap view = JobViews.job(job);
             bytes += view.toBytes().length;
-            if (bytes > MOST_LIST_BYTES) {
+            if (bytes > MAX_LIST_BYTES) {
                 throw new GatewayException(
                         "too-large",
                         "only " + views.size() + " of these " + jobs.size()

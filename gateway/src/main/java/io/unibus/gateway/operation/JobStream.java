@@ -41,9 +41,9 @@ final class JobStream implements PartSink {
      * Passes the job to the program, and returns or throws as its handler does.
      *
      * @param withdraw closes the service
-     * @param patience the time for which a cancelled attempt waits for the end of the program's handler
+     * @param timeout the time for which a cancelled attempt waits for the end of the program's handler
      */
-    void run(Item item, Runnable withdraw, Duration patience) {
+    void run(Item item, Runnable withdraw, Duration timeout) {
         stream.onCutShort(() -> outcome.complete(unfinished(withdraw)));
         try {
             if (IncomingStream.announce(service, stream, item.value(), item.bytes())) {
@@ -53,7 +53,7 @@ final class JobStream implements PartSink {
                 job.handBack();
             }
         } catch (InterruptedException e) {
-            awaitStop(patience);
+            awaitStop(timeout);
             job.giveUp();
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
@@ -78,9 +78,9 @@ final class JobStream implements PartSink {
     }
 
     /** Waits for the program's handler, since the next job of a group must not run beside it. */
-    private void awaitStop(Duration patience) {
+    private void awaitStop(Duration timeout) {
         tellCancellation();
-        Runnable unused = outcome.completeOnTimeout(() -> {}, patience.toMillis(), TimeUnit.MILLISECONDS)
+        Runnable unused = outcome.completeOnTimeout(() -> {}, timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
         stream.cancel();
     }

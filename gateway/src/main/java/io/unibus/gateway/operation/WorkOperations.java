@@ -33,7 +33,7 @@ final class WorkOperations {
         boolean takesFiles = JobParams.takesFiles(params);
         JobQueue jobs = request.roomUntilItEnds(params).jobs();
         Duration unconfirmed = jobs.isQueue() ? UNCONFIRMED_STOP : Duration.ZERO;
-        Duration patience = confirmsEnd ? Params.LONGEST : unconfirmed;
+        Duration timeout = confirmsEnd ? Params.LONGEST : unconfirmed;
         RunningJobs running = request.gateway().jobs();
         CompletableFuture<ServiceHandle> offered = new CompletableFuture<>(); // a handler may begin before work returns
         Runnable withdraw = () -> offered.join().close();
@@ -42,7 +42,7 @@ final class WorkOperations {
                     offer,
                     job -> running.run(() -> {
                         Item item = JobViews.incoming(job, takesFiles);
-                        new JobStream(request, job).run(item, withdraw, patience);
+                        new JobStream(request, job).run(item, withdraw, timeout);
                     }));
             offered.complete(service);
             running.add(service);

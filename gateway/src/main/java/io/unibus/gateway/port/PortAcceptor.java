@@ -30,7 +30,7 @@ public final class PortAcceptor implements AutoCloseable {
     public static PortAcceptor bind(LoopbackAddress address) throws IOException {
         ServerSocketChannel server = ServerSocketChannel.open();
         try {
-            server.socket().bind(address.socketAddress(), PortService.MOST_CONNECTIONS);
+            server.socket().bind(address.socketAddress(), PortService.MAX_CONNECTIONS);
         } catch (IOException e) {
             server.close();
             throw e;

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  */
 public record PortService(String name, Form form) {
     /** The connections that one end carries at once. Their buffers fit into the launcher's heap. */
-    public static final int MOST_CONNECTIONS = 512;
+    public static final int MAX_CONNECTIONS = 512;
 
     /** The bytes that wait in all connections of an exposed port: 96 MiB with the launcher's heap. */
     public static final long BUFFER_BYTES = Runtime.getRuntime().maxMemory() / 8 * 3;

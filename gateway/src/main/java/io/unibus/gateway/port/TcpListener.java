@@ -44,9 +44,9 @@ public final class TcpListener implements AutoCloseable {
         String client = socket.socket().getInetAddress().getHostAddress() + ":"
                 + socket.socket().getPort();
         TcpConnection connection = connections.adopt(socket);
-        if (connections.count() > PortService.MOST_CONNECTIONS) {
+        if (connections.count() > PortService.MAX_CONNECTIONS) {
             connection.close();
-            log.accept(client + " was refused: " + PortService.MOST_CONNECTIONS + " connections are open already");
+            log.accept(client + " was refused: " + PortService.MAX_CONNECTIONS + " connections are open already");
         } else {
             connections.threads.execute(() -> carry(connection, client));
         }

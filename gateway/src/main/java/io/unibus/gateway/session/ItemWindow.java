@@ -18,7 +18,7 @@ public final class ItemWindow {
     private static final long PAUSE_BYTES = 8L << 20;
 
     /** The backlog at which a stream whose source cannot pause fails. */
-    private static final long MOST_BYTES = 16L << 20;
+    private static final long MAX_BYTES = 16L << 20;
 
     private static final long LONGEST_WAIT_MILLIS = 60_000;
 
@@ -144,7 +144,7 @@ public final class ItemWindow {
     /** Sends an item of a source that cannot pause, and fails the stream as {@code too-slow} if too much waits. */
     public void offerOrFail(Item item) {
         synchronized (this) {
-            if (offer(item) || failure.isPresent() || (backlogBytes < MOST_BYTES && !limits.isBacklogFull())) {
+            if (offer(item) || failure.isPresent() || (backlogBytes < MAX_BYTES && !limits.isBacklogFull())) {
                 return;
             }
         }

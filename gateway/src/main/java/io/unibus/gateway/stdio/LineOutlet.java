@@ -20,7 +20,7 @@ final class LineOutlet extends QueuedOutlet<byte[]> {
     private static final long CONGESTED_BYTES = 8L << 20;
 
     /** The number of waiting lines from which no request is read. Only a program that writes and never reads gets there. */
-    private static final int MOST_LINES = 100_000;
+    private static final int MAX_LINES = 100_000;
 
     private static final Duration IDLE_WAIT = Duration.ofMinutes(1);
 
@@ -84,7 +84,7 @@ final class LineOutlet extends QueuedOutlet<byte[]> {
 
     /** Waits while so many lines wait that further requests would fill the memory with their refusals. */
     void awaitFewLines() throws InterruptedException {
-        awaitAtMost(MOST_LINES);
+        awaitAtMost(MAX_LINES);
     }
 
     /**

@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
  * Thread-safe. Its creator closes it, and with it the gateway.
  */
 public final class StdioServer implements AutoCloseable {
-    private static final int MOST_ID_CHARACTERS = 256;
+    private static final int MAX_ID_CHARACTERS = 256;
     private static final int ID_SEARCH_BYTES = 256;
     private static final Pattern LEADING_ID = Pattern.compile(
             "\\s*\\{(?:\\s*\"(?:jsonrpc|method)\"\\s*:\\s*\"[^\"]*\"\\s*,)*\\s*\"id\"\\s*:\\s*(0|-?[1-9][0-9]*|\"[\\w .:-]*\")\\s*,");
@@ -108,7 +108,7 @@ public final class StdioServer implements AutoCloseable {
         Optional<String> method = JsonRpc.methodOf(message, given -> given.equals(Json.NULL) || isValidId(given));
         if (method.isEmpty() || !(params instanceof JsonMap named)) {
             String rule = "a request is one object with \"jsonrpc\":\"2.0\", a method, and its params in an object; "
-                    + "an id is an integer, or a string of at most " + MOST_ID_CHARACTERS
+                    + "an id is an integer, or a string of at most " + MAX_ID_CHARACTERS
                     + " characters that does not begin with @";
             outlet.error(id.orElse(Json.NULL), new GatewayException("invalid-request", rule));
         } else if (id.isPresent()) {
@@ -120,7 +120,7 @@ public final class StdioServer implements AutoCloseable {
 
     private static boolean isValidId(Json id) {
         return id instanceof Json.Text text
-                ? text.value().length() <= MOST_ID_CHARACTERS && !text.value().startsWith("@")
+                ? text.value().length() <= MAX_ID_CHARACTERS && !text.value().startsWith("@")
                 : id instanceof Json.Decimal number && number.asLong().isPresent();
     }
 

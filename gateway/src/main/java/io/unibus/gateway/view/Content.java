@@ -18,7 +18,7 @@ public final class Content {
     private static final Pattern TEXTUAL = Pattern.compile("(?i)(text/[^;]*|[^;]*[/+](json|xml|yaml|x-ndjson))(;.*)?");
 
     /** The length of a text in JSON that leaves room in a line for the other fields. */
-    private static final int MOST_ESCAPED_BYTES = LINE_BYTES - (1 << 20);
+    private static final int MAX_ESCAPED_BYTES = LINE_BYTES - (1 << 20);
 
     /** The length up to which a text stays text, however many escapes it needs. */
     private static final int SHORT_BYTES = 1024;
@@ -107,6 +107,6 @@ public final class Content {
             int next = bytes[i] & 0xFF;
             length += next < ' ' ? 5 : next >= 0xF0 ? 8 : next == '"' || next == '\\' ? 1 : 0;
         }
-        return length <= Math.min(MOST_ESCAPED_BYTES, 2L * bytes.length);
+        return length <= Math.min(MAX_ESCAPED_BYTES, 2L * bytes.length);
     }
 }

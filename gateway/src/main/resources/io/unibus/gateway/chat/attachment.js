@@ -2,7 +2,7 @@
 
 import { rasterFormat, UNTYPED } from './content.js';
 import { actionButton, el, problemLine, sizeOf } from './dom.js';
-import { MOST_PICTURE_BYTES, picture } from './picture.js';
+import { MAX_PICTURE_BYTES, picture } from './picture.js';
 
 /** @import { BytesPiece, FilePiece } from './content.js' */
 /** @import { Room } from './room.js' */
@@ -57,7 +57,7 @@ async function addPicture(room, piece, card) {
     if (!PICTURE_HINT.test(piece.type) && !PICTURE_HINT.test(nameOf(piece))) return;
     await untilVisible(card);
   }
-  const blob = piece.kind === 'file' ? await room.files.read(piece.file.id, MOST_PICTURE_BYTES) : new Blob(piece.chunks);
+  const blob = piece.kind === 'file' ? await room.files.read(piece.file.id, MAX_PICTURE_BYTES) : new Blob(piece.chunks);
   card.prepend((blob && (await picture(blob, nameOf(piece)))) ?? '');
 }
 

@@ -11,7 +11,7 @@ import { TextView } from './text-view.js';
 
 const SHOWN_CHARACTERS = 8_000;
 /** Longer data is offered as a download. */
-const MOST_CODE_CHARACTERS = 200_000;
+const MAX_CODE_CHARACTERS = 200_000;
 
 /** @param {string} text */
 export function textView(text) {
@@ -27,7 +27,7 @@ export function textView(text) {
 export function contentView(room, piece) {
   if (piece.kind === 'bytes' || piece.kind === 'file') return attachment(room, piece);
   if (piece.kind === 'markdown') return textView(piece.text);
-  if (piece.text.length <= MOST_CODE_CHARACTERS) return codeBlock(piece.text, piece.type);
+  if (piece.text.length <= MAX_CODE_CHARACTERS) return codeBlock(piece.text, piece.type);
   return attachment(room, bytesPiece(piece));
 }
 

@@ -13,8 +13,8 @@ const DOCUMENT = /^[^;]*(html|svg)/i;
 const PROSE = /^text\/(plain|markdown)(;|$)/i;
 const TEXTUAL = /^(text\/[^;]*|[^;]*[/+](json|xml|yaml|x-ndjson))(;|$)/i;
 const KEPT_CHARACTERS = 200_000;
-const MOST_BYTES = 256 << 20;
-const MOST_PIECES = 1_000;
+const MAX_BYTES = 256 << 20;
+const MAX_PIECES = 1_000;
 
 /** The first bytes of each raster format, read as Latin-1. */
 const SIGNATURES = Object.entries({
@@ -83,7 +83,7 @@ export class Answer {
   #size = 0;
 
   get isTooLarge() {
-    return this.#size > MOST_BYTES || this.pieces.length > MOST_PIECES;
+    return this.#size > MAX_BYTES || this.pieces.length > MAX_PIECES;
   }
 
   /** @param {Content} part */

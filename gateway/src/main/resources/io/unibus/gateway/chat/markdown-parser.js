@@ -12,10 +12,10 @@
  */
 
 const PARSER = './marked.js';
-const MOST_CHARACTERS = 200_000;
-const MOST_MILLIS = 2_000;
-const MOST_DEPTH = 48;
-const MOST_PARTS = 60_000;
+const MAX_CHARACTERS = 200_000;
+const MAX_MILLIS = 2_000;
+const MAX_DEPTH = 48;
+const MAX_PARTS = 60_000;
 /** The parser fills each row up to the width of its table, and reads a block once for each level around it. */
 const TOO_WIDE = /^(?:[-: \t>]*\|){66}/m;
 const TOO_DEEP = /^(?:[ \t]*(?:>|[-+*][ \t]|\d{1,9}[.)][ \t])){17}/m;
@@ -44,7 +44,7 @@ const parser = await import(PARSER).then(
  */
 function countParts(tree, depth) {
   if (typeof tree !== 'object' || !tree) return 0;
-  return depth > MOST_DEPTH ? Infinity : Object.values(tree).reduce((sum, part) => sum + countParts(part, depth + 1), 1);
+  return depth > MAX_DEPTH ? Infinity : Object.values(tree).reduce((sum, part) => sum + countParts(part, depth + 1), 1);
 }
 
 /**
@@ -52,11 +52,11 @@ function countParts(tree, depth) {
  * @param {string} text
  */
 export function parse(text) {
-  if (text.length > MOST_CHARACTERS || TOO_WIDE.test(text) || TOO_DEEP.test(text)) return undefined;
-  deadline = performance.now() + MOST_MILLIS;
+  if (text.length > MAX_CHARACTERS || TOO_WIDE.test(text) || TOO_DEEP.test(text)) return undefined;
+  deadline = performance.now() + MAX_MILLIS;
   try {
     const blocks = parser?.lexer(text).filter((block) => block.type !== 'space');
-    return countParts(blocks, 0) > MOST_PARTS ? undefined : blocks;
+    return countParts(blocks, 0) > MAX_PARTS ? undefined : blocks;
   } catch {
     return undefined;
   }

@@ -3,8 +3,8 @@
 import { rasterFormat, SIGNATURE_BYTES } from './content.js';
 import { button, el } from './dom.js';
 
-export const MOST_PICTURE_BYTES = 20 << 20;
-const MOST_PIXELS = 64_000_000;
+export const MAX_PICTURE_BYTES = 20 << 20;
+const MAX_PIXELS = 64_000_000;
 
 /**
  * Returns a picture that a click enlarges, or nothing if the bytes are no raster picture of a sensible size.
@@ -13,7 +13,7 @@ const MOST_PIXELS = 64_000_000;
  */
 export async function picture(blob, name) {
   const format = rasterFormat(new Uint8Array(await blob.slice(0, SIGNATURE_BYTES).arrayBuffer()));
-  if (!format || blob.size > MOST_PICTURE_BYTES) return undefined;
+  if (!format || blob.size > MAX_PICTURE_BYTES) return undefined;
   const image = Object.assign(el('img', ''), { alt: name, draggable: false });
   await new Promise((resolve) => {
     image.onload = image.onerror = resolve;
@@ -21,7 +21,7 @@ export async function picture(blob, name) {
   });
   URL.revokeObjectURL(image.src);
   const pixels = image.naturalWidth * image.naturalHeight;
-  if (pixels === 0 || pixels > MOST_PIXELS) return undefined;
+  if (pixels === 0 || pixels > MAX_PIXELS) return undefined;
   const toggle = () => {
     frame.ariaPressed = String(frame.ariaPressed !== 'true');
   };

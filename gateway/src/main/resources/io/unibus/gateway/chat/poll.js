@@ -3,7 +3,7 @@
 import { GatewayError } from './gateway.js';
 
 const LEAST_REST_MS = 2_000;
-const MOST_REST_MS = 60_000;
+const MAX_REST_MS = 60_000;
 /** A slow question is asked less often. */
 const REST_FACTOR = 5;
 
@@ -58,7 +58,7 @@ export class Poll {
       this.problem = GatewayError.of(thrown).message;
     }
     const end = performance.now();
-    this.#dueAt = end + Math.max(this.problem ? LEAST_REST_MS : restMillis, Math.min(MOST_REST_MS, REST_FACTOR * (end - start)));
+    this.#dueAt = end + Math.max(this.problem ? LEAST_REST_MS : restMillis, Math.min(MAX_REST_MS, REST_FACTOR * (end - start)));
     this.#answered = key;
     this.#isAsking = false;
     this.#changed();

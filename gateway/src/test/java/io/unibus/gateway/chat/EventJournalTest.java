@@ -22,7 +22,7 @@ class EventJournalTest {
     @Test
     void floodOfRefusedFramesHidesNeitherAnAlarmNorALostConnection() {
         List.of("connected", "room-joined", "room-broken", "disconnected").forEach(this::add);
-        for (int i = 0; i < 2 * EventJournal.MOST_EVENTS; i++) {
+        for (int i = 0; i < 2 * EventJournal.MAX_EVENTS; i++) {
             add("refused");
         }
 
@@ -32,7 +32,7 @@ class EventJournalTest {
         add("loss");
 
         assertThat(seen)
-                .hasSize(3 + EventJournal.MOST_EVENTS + 1)
+                .hasSize(3 + EventJournal.MAX_EVENTS + 1)
                 .startsWith("room-joined", "room-broken", "disconnected", "refused")
                 .endsWith("refused", "connected");
     }

@@ -38,8 +38,8 @@ public final class HttpExposure implements ExposedServer {
     /** The places for each client: one for a stream of notifications, and the others for requests. */
     private static final int CALLS_PER_CLIENT = 5;
 
-    private static final int MOST_CALLS = 1_024;
-    private static final int MOST_SESSIONS = 4_096;
+    private static final int MAX_CALLS = 1_024;
+    private static final int MAX_SESSIONS = 4_096;
     private static final int MAX_SESSION_LENGTH = 2_048;
     private static final int PIECE_BYTES = 16 << 10;
 
@@ -50,7 +50,7 @@ public final class HttpExposure implements ExposedServer {
     private final Consumer<String> log;
     private final Semaphore streams;
     private final WorkerTag tag = WorkerTag.random();
-    private final SessionOwners sessions = new SessionOwners(MOST_SESSIONS);
+    private final SessionOwners sessions = new SessionOwners(MAX_SESSIONS);
     private final Set<IncomingCall> running = ConcurrentHashMap.newKeySet();
     private volatile boolean isClosed;
 
@@ -61,7 +61,7 @@ public final class HttpExposure implements ExposedServer {
     public HttpExposure(URI url, int clients, RootsPolicy roots, Consumer<String> log) {
         this.target = new HttpTarget(url);
         this.forwarder = new HttpForwarder(target);
-        this.clients = Math.min(clients, MOST_CALLS / CALLS_PER_CLIENT);
+        this.clients = Math.min(clients, MAX_CALLS / CALLS_PER_CLIENT);
         this.streams = new Semaphore(this.clients);
         this.roots = roots;
         this.log = log;

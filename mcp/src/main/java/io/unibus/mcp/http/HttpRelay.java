@@ -26,7 +26,7 @@ public final class HttpRelay implements LoopbackServer.Handler {
             new LoopbackServer.Limits(RelayedRequestHead.MAX_BODY_BYTES, 1_024, Duration.ofSeconds(60));
 
     /** The time for which a stream of notifications waits for its worker. Clients give up such a stream after a few failures. */
-    private static final Duration LISTENER_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LISTENER_TIMEOUT = Duration.ofSeconds(30);
 
     /** A search for a worker that took longer had no node, and says nothing about the worker. */
     private static final Duration LONGEST_SEARCH = Duration.ofSeconds(10);
@@ -61,7 +61,7 @@ public final class HttpRelay implements LoopbackServer.Handler {
         while (mayRepeat
                 && failure.filter(HttpRelay::foundNoWorker).isPresent()
                 && !exchange.isGone()
-                && System.nanoTime() - start < LISTENER_PATIENCE.toNanos()) {
+                && System.nanoTime() - start < LISTENER_TIMEOUT.toNanos()) {
             Thread.sleep(PAUSE.toMillis());
             failure = attempt(exchange, head, body);
         }

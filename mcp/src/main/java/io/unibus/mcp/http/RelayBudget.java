@@ -12,12 +12,12 @@ import java.util.concurrent.Semaphore;
  */
 final class RelayBudget {
     /** A body is held three times until its exchange ends, which fits into the launcher's heap. */
-    private static final int MOST_BYTES = 2 * RelayedRequestHead.MAX_BODY_BYTES;
+    private static final int MAX_BYTES = 2 * RelayedRequestHead.MAX_BODY_BYTES;
 
     /** The length up to which a body is not counted, so that large ones cannot keep out their own cancellations. */
     private static final int FREE_BYTES = 8 << 10;
 
-    private final Semaphore space = new Semaphore(MOST_BYTES);
+    private final Semaphore space = new Semaphore(MAX_BYTES);
 
     Share shareOf(Exchange exchange) {
         return new Share(exchange);
@@ -60,7 +60,7 @@ final class RelayBudget {
                 throw new HttpProblem(
                         503,
                         "busy",
-                        "The request was not sent, since the bodies of all open ones may have " + (MOST_BYTES >> 20)
+                        "The request was not sent, since the bodies of all open ones may have " + (MAX_BYTES >> 20)
                                 + " MiB together: send it again when others have been answered.");
             }
             held = length;

@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 
 /** A line as it was written, with its envelope. Of one that is too large, only the envelope is kept. Immutable. */
 final class RpcLine {
-    static final int MOST_BYTES = ScreenedMessage.MAX_BYTES;
+    static final int MAX_BYTES = ScreenedMessage.MAX_BYTES;
 
     private final Envelope envelope;
     private final byte[] bytes;
@@ -100,14 +100,14 @@ final class RpcLine {
         public int read(byte[] bytes, int offset, int length) throws IOException {
             int count = in.read(bytes, offset, length);
             total += Math.max(0, count);
-            if (count > 0 && total <= MOST_BYTES) {
+            if (count > 0 && total <= MAX_BYTES) {
                 copy.write(bytes, offset, count);
             }
             return count;
         }
 
         byte[] line() {
-            if (total > MOST_BYTES) {
+            if (total > MAX_BYTES) {
                 return new byte[0];
             }
             copy.write('\n');

@@ -18,7 +18,7 @@ final class SessionOpener implements AutoCloseable {
     /** For this time a failure also answers further requests, or each of those that have queued up would wait in turn. */
     private static final Duration FAILURE_HOLDS = Duration.ofMillis(250);
 
-    /** The time that an attempt gets however little patience is left, since the search for a worker alone takes a second. */
+    /** The time that an attempt gets however little time is left, since the search for a worker alone takes a second. */
     private static final Duration SHORTEST_ATTEMPT = Duration.ofSeconds(5);
 
     private static final Set<String> PASSING = Set.of(
@@ -33,16 +33,16 @@ final class SessionOpener implements AutoCloseable {
     record Opened(ClientSession session, SessionSetup.Changes changes) {}
 
     private final Supplier<RemoteServer> servers;
-    private final Duration patience;
+    private final Duration timeout;
     private final ClientSession.Receiver receiver;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Optional<ClientSession> latest = Optional.empty();
     private Optional<CallException> lastFailure = Optional.empty();
     private long failedAt;
 
-    SessionOpener(Supplier<RemoteServer> servers, Duration patience, ClientSession.Receiver receiver) {
+    SessionOpener(Supplier<RemoteServer> servers, Duration timeout, ClientSession.Receiver receiver) {
         this.servers = servers;
-        this.patience = patience;
+        this.timeout = timeout;
         this.receiver = receiver;
     }
 
@@ -67,7 +67,7 @@ final class SessionOpener implements AutoCloseable {
             } catch (RuntimeException e) {
                 CallException failure = asCallException(e);
                 if (!PASSING.contains(failure.code())
-                        || Duration.ofNanos(System.nanoTime() - start).compareTo(patience) >= 0
+                        || Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) >= 0
                         || closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
                     lastFailure = Optional.of(failure);
                     failedAt = System.nanoTime();
@@ -85,7 +85,7 @@ final class SessionOpener implements AutoCloseable {
             if (closed.getCount() == 0) {
                 session.close();
             }
-            Duration left = patience.minusNanos(System.nanoTime() - start);
+            Duration left = timeout.minusNanos(System.nanoTime() - start);
             session.start(left.compareTo(SHORTEST_ATTEMPT) > 0 ? left : SHORTEST_ATTEMPT);
             return new Opened(session, setup.repeatIn(session));
         } catch (CallException e) {

@@ -41,13 +41,13 @@ public final class StdioBridge implements AutoCloseable {
 
     /**
      * @param servers connects to the room if necessary; called again after it has failed
-     * @param patience the time for which a request waits for a node, a worker and a free place
+     * @param timeout the time for which a request waits for a node, a worker and a free place
      * @param log takes lines for people, which may have any characters
      */
-    public StdioBridge(Supplier<RemoteServer> servers, Duration patience, OutputStream toClient, Consumer<String> log) {
+    public StdioBridge(Supplier<RemoteServer> servers, Duration timeout, OutputStream toClient, Consumer<String> log) {
         this.toClient = toClient;
         this.log = log;
-        this.opener = new SessionOpener(servers, patience, new FromServer());
+        this.opener = new SessionOpener(servers, timeout, new FromServer());
     }
 
     /** Relays until the client's input has ended and the server has finished, or the client reads no more, or this is closed. */

@@ -39,7 +39,7 @@ public record AskedChange(
     public static final String DONE = "done";
 
     /** Limits the removed members that are listed: a refused request may name any number. */
-    private static final int MOST_REMOVED = 100;
+    private static final int MAX_REMOVED = 100;
 
     public AskedChange {
         removed = List.copyOf(removed);
@@ -203,10 +203,10 @@ public record AskedChange(
         if (!removed.isEmpty()) {
             json.strings(
                     "removed",
-                    removed.stream().limit(MOST_REMOVED).map(Endpoint::nkey).toList());
+                    removed.stream().limit(MAX_REMOVED).map(Endpoint::nkey).toList());
         }
-        if (removed.size() > MOST_REMOVED) {
-            json.field("removed_more", removed.size() - MOST_REMOVED);
+        if (removed.size() > MAX_REMOVED) {
+            json.field("removed_more", removed.size() - MAX_REMOVED);
         }
         json.field("answer", answer);
         revision.ifPresent(number -> json.field("revision", number));

@@ -31,10 +31,10 @@ final class AuditFile implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditFile.class);
 
     /** The number of rotated files that are kept. */
-    static final int MOST_ROTATED = 9;
+    static final int MAX_ROTATED = 9;
 
     /** Limits the lines that are kept while the file cannot be written; they are about 200 bytes each. */
-    static final int MOST_WAITING = 10_000;
+    static final int MAX_WAITING = 10_000;
 
     private final Path path;
     private final long mostBytes;
@@ -57,7 +57,7 @@ final class AuditFile implements AutoCloseable {
 
     /** Returns the existing files, newest first. */
     List<Path> existingFiles() {
-        return IntStream.rangeClosed(0, MOST_ROTATED)
+        return IntStream.rangeClosed(0, MAX_ROTATED)
                 .mapToObj(age -> rotated(path, age))
                 .filter(Files::exists)
                 .toList();
@@ -74,7 +74,7 @@ final class AuditFile implements AutoCloseable {
      * @param line without a line terminator
      */
     synchronized void append(byte[] line) {
-        if (waiting.size() < MOST_WAITING) {
+        if (waiting.size() < MAX_WAITING) {
             waiting.add(line);
         } else if (lostLines++ == 0) {
             log.error("{} still cannot be written, and changes are not audited from now on", path);
@@ -101,7 +101,7 @@ final class AuditFile implements AutoCloseable {
                                 + " there, or make it writable",
                         path,
                         e.toString(),
-                        MOST_WAITING);
+                        MAX_WAITING);
             }
         }
     }
@@ -131,7 +131,7 @@ final class AuditFile implements AutoCloseable {
     private void rotate() {
         try {
             int free = 1;
-            while (free < MOST_ROTATED && Files.exists(rotated(path, free))) {
+            while (free < MAX_ROTATED && Files.exists(rotated(path, free))) {
                 free++;
             }
             for (int age = free; age > 0; age--) {

@@ -42,10 +42,10 @@ import org.slf4j.LoggerFactory;
 public final class AuditLog implements ChangeListener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(AuditLog.class);
 
-    static final long MOST_BYTES = 16L * 1024 * 1024;
+    static final long MAX_BYTES = 16L * 1024 * 1024;
 
     /** Limits the changes that wait to be written; of further ones only the number is written. */
-    private static final int MOST_WAITING = 100_000;
+    private static final int MAX_WAITING = 100_000;
 
     /** The time for which changes are gathered, so that writing them does not wake a thread for each. */
     private static final long GATHER_MILLIS = 100;
@@ -71,7 +71,7 @@ public final class AuditLog implements ChangeListener, AutoCloseable {
 
     /** Opens the audit log of a node. The file is created with the first line. */
     public static AuditLog ofNode(Path dataDirectory, String node, InstantSource clock) {
-        return new AuditLog(new AuditFile(file(dataDirectory), MOST_BYTES), node, clock);
+        return new AuditLog(new AuditFile(file(dataDirectory), MAX_BYTES), node, clock);
     }
 
     /** Opens the audit log of a data directory for a command on its host. Only the node rotates the file. */
@@ -116,7 +116,7 @@ public final class AuditLog implements ChangeListener, AutoCloseable {
 
     /** Returns the files of the log in a data directory, newest first. */
     static List<Path> existingFiles(Path dataDirectory) {
-        return new AuditFile(file(dataDirectory), MOST_BYTES).existingFiles();
+        return new AuditFile(file(dataDirectory), MAX_BYTES).existingFiles();
     }
 
     private static ChangePosition positionIn(List<Path> files) {
@@ -196,7 +196,7 @@ public final class AuditLog implements ChangeListener, AutoCloseable {
     private void writeInBackground(String kind, Consumer<JsonWriter> fields) {
         Instant time = clock.instant();
         synchronized (waiting) {
-            if (waiting.size() >= MOST_WAITING) {
+            if (waiting.size() >= MAX_WAITING) {
                 dropped++;
                 return;
             }

@@ -24,7 +24,7 @@ import java.util.zip.CRC32;
  */
 public final class AuditReader {
     /** Limits what is read for one page, however few lines match. */
-    static final int MOST_BYTES = 4 << 20;
+    static final int MAX_BYTES = 4 << 20;
 
     /** The size of one read, and of the longest line; those of the log have at most 7 KB. */
     private static final int BLOCK_BYTES = 64 << 10;
@@ -119,7 +119,7 @@ public final class AuditReader {
     }
 
     private boolean isDone() {
-        return lines.size() >= limit || bytesRead >= MOST_BYTES;
+        return lines.size() >= limit || bytesRead >= MAX_BYTES;
     }
 
     /** Reads the lines of the block that ends at {@code end}, and returns where the unread part of the file ends. */

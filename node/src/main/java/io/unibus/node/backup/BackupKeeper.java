@@ -31,7 +31,7 @@ public final class BackupKeeper implements AutoCloseable {
     /** The pause after a first failure. It doubles with each further one, up to the time between backups. */
     private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
 
-    private static final int MOST_NAMED = 5;
+    private static final int MAX_NAMED = 5;
 
     private final BackupConfig config;
     private final BackupDirectory directory;
@@ -115,7 +115,7 @@ public final class BackupKeeper implements AutoCloseable {
         return backup.file() + " is partial. It has everything but "
                 + backup.failures().size() + " histories, among them "
                 + backup.failures().stream()
-                        .limit(MOST_NAMED)
+                        .limit(MAX_NAMED)
                         .map(failure -> "room " + failure.room() + " (" + failure.reason() + ")")
                         .collect(Collectors.joining(", "));
     }

@@ -10,7 +10,7 @@ import java.nio.file.FileStore;
  * twentieth of the disk stays free, or 1 GiB if that is less.
  */
 final class SpaceGuard extends FilterOutputStream {
-    private static final long MOST_RESERVED = 1L << 30;
+    private static final long MAX_RESERVED = 1L << 30;
     private static final int RESERVED_DIVISOR = 20;
 
     private final FileStore disk;
@@ -35,7 +35,7 @@ final class SpaceGuard extends FilterOutputStream {
 
     private void requireSpace(int bytes) throws IOException {
         long size = disk.getTotalSpace(); // zero on network file systems that tell no sizes
-        long reserved = Math.min(size / RESERVED_DIVISOR, MOST_RESERVED);
+        long reserved = Math.min(size / RESERVED_DIVISOR, MAX_RESERVED);
         if (size > 0 && disk.getUsableSpace() - bytes < reserved) {
             throw new IOException("the disk has no space for another backup, which must leave " + (reserved >> 10)
                     + " KiB free. To do: free space there, or delete old backups and lower --backup-keep");

@@ -34,7 +34,7 @@ final class BusAccounts {
     static final String PEERS = "BUS";
 
     /** Limits the connections of peers to all servers of the cluster together; a single server accepts 65,536. */
-    private static final int MOST_PEERS = 30_000;
+    private static final int MAX_PEERS = 30_000;
 
     /**
      * A password hash that no password matches. It has the prefix of a bcrypt hash but is too short for one, so the
@@ -70,7 +70,7 @@ final class BusAccounts {
                                 List.of(
                                         NatsUser.password(AuthRequest.PEER, Secret.of(NO_PASSWORD)),
                                         NatsUser.nkey(peers.publicKey())),
-                                OptionalInt.of(MOST_PEERS))
+                                OptionalInt.of(MAX_PEERS))
                         .exporting(BusSubjects.ALL_WRITTEN, HISTORY));
     }
 

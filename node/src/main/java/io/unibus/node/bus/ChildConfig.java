@@ -25,7 +25,7 @@ import javax.net.ssl.SSLContext;
 /** Makes the configuration of the node's nats-server, and its certificates. */
 final class ChildConfig {
     /** Limits the subscriptions of one connection: each takes memory of every server of the cluster. */
-    private static final int MOST_SUBSCRIPTIONS = 10_000;
+    private static final int MAX_SUBSCRIPTIONS = 10_000;
 
     private static final String ROUTE_USER = "unibus-node";
 
@@ -69,7 +69,7 @@ final class ChildConfig {
                 .clients(config.nats())
                 .loopbackWebSocket()
                 .jetStream(config.dataDir().resolve("jetstream"))
-                .maxSubscriptions(MOST_SUBSCRIPTIONS)
+                .maxSubscriptions(MAX_SUBSCRIPTIONS)
                 .systemAccount(BusAccounts.SYS)
                 .authCallout(new AuthCallout(
                         issuer.publicKey(),

@@ -32,7 +32,7 @@ final class MigrationFence implements AutoCloseable {
     private static final Duration PROBE_LIMIT = Duration.ofSeconds(1);
 
     /** Limits the lists of connections that one sweep reads. Two in a row must be empty, since one can miss some. */
-    private static final int MOST_LISTS = 20;
+    private static final int MAX_LISTS = 20;
 
     private final Path database;
     private final LoginGate gate;
@@ -122,7 +122,7 @@ final class MigrationFence implements AutoCloseable {
         }
         try {
             int emptyInARow = 0;
-            for (int lists = 0; lists < MOST_LISTS && emptyInARow < 2; lists++) {
+            for (int lists = 0; lists < MAX_LISTS && emptyInARow < 2; lists++) {
                 Set<Long> peers = servers.connections(server.get(), BusAccounts.PEERS);
                 emptyInARow = peers.isEmpty() ? emptyInARow + 1 : 0;
                 CompletableFuture.allOf(peers.stream()

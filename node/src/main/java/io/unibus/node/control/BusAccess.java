@@ -23,7 +23,7 @@ public sealed interface BusAccess {
          * Limits the subjects in the permissions of one connection, so that the answer to nats-server, which encodes them in
          * base64 twice, stays below 1 MiB.
          */
-        private static final int MOST_PERMISSION_CHARACTERS = 500_000;
+        private static final int MAX_PERMISSION_CHARACTERS = 500_000;
 
         public Granted {
             memberships = List.copyOf(memberships);
@@ -57,7 +57,7 @@ public sealed interface BusAccess {
             long length = 0;
             for (GrantedRoom room : rooms) {
                 length += room.permissionLength();
-                if (length > MOST_PERMISSION_CHARACTERS) {
+                if (length > MAX_PERMISSION_CHARACTERS) {
                     break;
                 }
                 fitting.add(room);

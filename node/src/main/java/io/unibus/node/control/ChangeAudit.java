@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 /**
  * Writes requested changes and their answers to the audit log, before callers get the answer. Thread-safe.
  *
- * <p>At most {@value #MOST_REFUSALS} refusals a minute are written for one caller, and {@value #MOST_REFUSALS_OF_ALL}
+ * <p>At most {@value #MAX_REFUSALS} refusals a minute are written for one caller, and {@value #MAX_REFUSALS_OF_ALL}
  * for all together, so that callers without permissions cannot displace real changes from the log.
  */
 final class ChangeAudit {
-    static final int MOST_REFUSALS = 20;
-    static final int MOST_REFUSALS_OF_ALL = 200;
+    static final int MAX_REFUSALS = 20;
+    static final int MAX_REFUSALS_OF_ALL = 200;
 
     private static final String SIGNED = "signature";
 
@@ -89,7 +89,7 @@ final class ChangeAudit {
     private void writeRefusal(AskedChange.Asker caller, AskedChange requested, String code) {
         // a caller without a signature can use any name
         String source = caller.proof().equals(SIGNED) ? caller.name() : caller.address();
-        if (refusals.count(source) < MOST_REFUSALS && refusalsOfAll.count("") < MOST_REFUSALS_OF_ALL) {
+        if (refusals.count(source) < MAX_REFUSALS && refusalsOfAll.count("") < MAX_REFUSALS_OF_ALL) {
             auditLog.asked(caller, requested, code, OptionalLong.empty());
         }
     }

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  */
 public final class InvitationRedeemer {
     /** Limits the unknown invitations and wrong signatures of one address within a minute. */
-    static final int MOST_GUESSES = 20;
+    static final int MAX_GUESSES = 20;
 
     private static final int LONGEST_HANDLE = 64;
 
@@ -82,7 +82,7 @@ public final class InvitationRedeemer {
                 found -> proof.isValid(id, found.terms().room(), joiner.endpoint());
         Optional<RegisteredInvitation> found = store.findInvitation(id).filter(proven);
         if (found.isEmpty()) {
-            if (guesses.count(joiner.address()) >= MOST_GUESSES) {
+            if (guesses.count(joiner.address()) >= MAX_GUESSES) {
                 return Outcome.refused(InvitationRejections.tooManyGuesses());
             }
             found = store.findLatestInvitation(id).filter(proven); // another node may have just registered it

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** The histories and files of all rooms at one moment. The sums are computed once, since there may be many. */
 public final class Histories {
-    private static final int MOST_SHOWN = 10;
+    private static final int MAX_SHOWN = 10;
 
     private final Instant at;
     private final Map<RoomId, HistoryState> byRoom;
@@ -167,7 +167,7 @@ public final class Histories {
         if (shared.isUsed()) {
             json.since(ApiLevel.V3, newer -> newer.object("shared", shared::writeFields));
         }
-        json.array("not_whole", notWhole.stream().limit(MOST_SHOWN).toList(), (history, object) -> {
+        json.array("not_whole", notWhole.stream().limit(MAX_SHOWN).toList(), (history, object) -> {
             object.field("room", history.room().toString());
             history.writeFields(object);
         });

@@ -21,7 +21,7 @@ import java.util.function.Predicate;
  * @param reasons the reasons against the stop, as sentences; empty if it is safe
  */
 public record StopVerdict(String node, List<String> reasons) {
-    private static final int MOST_ROOMS_NAMED = 3;
+    private static final int MAX_ROOMS_NAMED = 3;
 
     public StopVerdict {
         reasons = List.copyOf(reasons);
@@ -77,7 +77,7 @@ public record StopVerdict(String node, List<String> reasons) {
     }
 
     private static String histories(List<String> rooms) {
-        return rooms.size() > MOST_ROOMS_NAMED
+        return rooms.size() > MAX_ROOMS_NAMED
                 ? rooms.size() + " histories"
                 : byNumber(rooms.size(), "the history of room ", "the histories of rooms ") + Sentences.listed(rooms);
     }

@@ -16,7 +16,7 @@ final class CachedReading<T> {
     private static final int REST_PER_READING = 20;
 
     /** Keeps one slow reading, such as during an election, from hiding changes for long. */
-    private static final Duration MOST_REST = Duration.ofSeconds(10);
+    private static final Duration MAX_REST = Duration.ofSeconds(10);
 
     private final Supplier<T> source;
     private final long mostAge;
@@ -52,7 +52,7 @@ final class CachedReading<T> {
         hasChanged.set(false);
         T fresh = source.get();
         readAt = nanoTime.getAsLong();
-        rest = Math.min((readAt - now) * REST_PER_READING, MOST_REST.toNanos());
+        rest = Math.min((readAt - now) * REST_PER_READING, MAX_REST.toNanos());
         kept = new SoftReference<>(fresh);
         return fresh;
     }

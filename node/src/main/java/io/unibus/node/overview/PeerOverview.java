@@ -22,7 +22,7 @@ import javax.inject.Singleton;
 /** Searches the peers that are connected to any node. Needs no quorum: without one, handles may be old or missing. Thread-safe. */
 @Singleton
 public final class PeerOverview {
-    private static final Duration MOST_AGE = Duration.ofSeconds(3);
+    private static final Duration MAX_AGE = Duration.ofSeconds(3);
     private static final Comparator<NamedPeer> ORDER = Comparator.comparing(
                     (NamedPeer named) -> named.handle().isEmpty())
             .thenComparing(named -> named.handle().orElse(""), String.CASE_INSENSITIVE_ORDER)
@@ -55,7 +55,7 @@ public final class PeerOverview {
         this.bus = bus;
         this.cluster = cluster;
         this.index = index;
-        this.peers = new CachedReading<>(this::read, MOST_AGE, nanoTime);
+        this.peers = new CachedReading<>(this::read, MAX_AGE, nanoTime);
     }
 
     /** Returns the fields of a page of peers. */

@@ -14,11 +14,11 @@ import java.util.stream.Collectors;
  * @param offset the number of matching entries before the page
  */
 public record Search(String text, int offset, int limit) {
-    private static final int MOST_CHARACTERS = 200;
+    private static final int MAX_CHARACTERS = 200;
 
     /** @throws MalformedException when the text is too long */
     public Search {
-        if (text.length() > MOST_CHARACTERS) {
+        if (text.length() > MAX_CHARACTERS) {
             throw new MalformedException("q", "q is a text to search for, of at most 200 characters");
         }
         text = text.strip().toLowerCase(Locale.ROOT);

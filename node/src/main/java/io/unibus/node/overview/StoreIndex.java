@@ -25,7 +25,7 @@ import javax.inject.Singleton;
  */
 @Singleton
 public final class StoreIndex {
-    private static final Duration MOST_AGE = Duration.ofMinutes(1);
+    private static final Duration MAX_AGE = Duration.ofMinutes(1);
     private static final int BATCH = 1_000;
 
     private final Store store;
@@ -42,8 +42,8 @@ public final class StoreIndex {
     @Inject
     public StoreIndex(Store store, LongSupplier nanoTime) {
         this.store = store;
-        this.rooms = new CachedReading<>(this::readRooms, MOST_AGE, nanoTime);
-        this.users = new CachedReading<>(this::readUsers, MOST_AGE, nanoTime);
+        this.rooms = new CachedReading<>(this::readRooms, MAX_AGE, nanoTime);
+        this.users = new CachedReading<>(this::readUsers, MAX_AGE, nanoTime);
     }
 
     Rooms rooms() {

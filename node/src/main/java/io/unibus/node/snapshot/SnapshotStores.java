@@ -33,7 +33,7 @@ public final class SnapshotStores {
      * The time limit for a single write, and for the wait for a lock or a quorum. It is long because a snapshot is a
      * batch job.
      */
-    public static final Duration PATIENCE = Duration.ofSeconds(10);
+    public static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private SnapshotStores() {}
 
@@ -41,7 +41,7 @@ public final class SnapshotStores {
     public static SnapshotSource ofDatabase(Path database) {
         NodeStore.requireOfRunningNode(database);
         useLibraryBeside(database);
-        return SqliteSnapshotSource.open(database, PATIENCE);
+        return SqliteSnapshotSource.open(database, TIMEOUT);
     }
 
     /**
@@ -53,7 +53,7 @@ public final class SnapshotStores {
             Path database, SnapshotSource source, ProgressListener progress, Runnable first) {
         NodeStore.requireOfRunningNode(database);
         useLibraryBeside(database);
-        try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, PATIENCE)) {
+        try (SqliteSnapshotTarget target = SqliteSnapshotTarget.open(database, TIMEOUT)) {
             return target.importFrom(source, progress, first);
         }
     }
@@ -63,7 +63,7 @@ public final class SnapshotStores {
      * after the result.
      */
     public static KvSnapshotTarget ofCluster(Connection connection) {
-        return KvSnapshotTarget.open(() -> connection, PATIENCE);
+        return KvSnapshotTarget.open(() -> connection, TIMEOUT);
     }
 
     /**
@@ -113,7 +113,7 @@ public final class SnapshotStores {
      */
     public static void convertLayoutOne(ConnectionSource connections, Path dataDir) {
         SqliteLibrary.unpackInto(dataDir.resolve("bin")); // the records are sorted in a temporary database
-        try (KvSnapshotTarget buckets = KvSnapshotTarget.open(connections, PATIENCE)) {
+        try (KvSnapshotTarget buckets = KvSnapshotTarget.open(connections, TIMEOUT)) {
             buckets.convertLayoutOne(dataDir.toAbsolutePath());
         } catch (SnapshotException e) {
             throw new FatalException(

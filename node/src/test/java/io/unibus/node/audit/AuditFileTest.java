@@ -34,15 +34,15 @@ class AuditFileTest {
     void fullFileIsRotatedAndTheOldestDeleted() throws IOException {
         Path path = directory.resolve("audit.log");
         try (AuditFile file = new AuditFile(path, 12)) {
-            for (int i = 100; i < 100 + 3 * (AuditFile.MOST_ROTATED + 2); i++) {
+            for (int i = 100; i < 100 + 3 * (AuditFile.MAX_ROTATED + 2); i++) {
                 file.append(Integer.toString(i).getBytes(UTF_8));
             }
-            assertThat(file.existingFiles()).hasSize(AuditFile.MOST_ROTATED + 1);
+            assertThat(file.existingFiles()).hasSize(AuditFile.MAX_ROTATED + 1);
         }
         assertThat(path).hasContent("130\n131\n132\n");
         assertThat(directory.resolve("audit.log.1")).hasContent("127\n128\n129\n");
         assertThat(directory.resolve("audit.log.9")).hasContent("103\n104\n105\n");
-        assertThat(directory.toFile().list()).hasSize(AuditFile.MOST_ROTATED + 1);
+        assertThat(directory.toFile().list()).hasSize(AuditFile.MAX_ROTATED + 1);
     }
 
     @Test
@@ -83,14 +83,14 @@ class AuditFileTest {
     void linesBeyondTheLimitAreLostAndTheFirstOnesKept() throws IOException {
         Path path = directory.resolve("not-yet").resolve("audit.log");
         try (AuditFile file = new AuditFile(path, Long.MAX_VALUE)) {
-            for (int i = 0; i <= AuditFile.MOST_WAITING; i++) {
+            for (int i = 0; i <= AuditFile.MAX_WAITING; i++) {
                 file.append(Integer.toString(i).getBytes(UTF_8));
             }
             Files.createDirectory(path.getParent());
         }
         assertThat(Files.readAllLines(path))
-                .hasSize(1 + AuditFile.MOST_WAITING)
+                .hasSize(1 + AuditFile.MAX_WAITING)
                 .startsWith("", "0")
-                .endsWith(Integer.toString(AuditFile.MOST_WAITING - 1));
+                .endsWith(Integer.toString(AuditFile.MAX_WAITING - 1));
     }
 }

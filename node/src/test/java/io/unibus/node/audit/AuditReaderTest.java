@@ -41,7 +41,7 @@ class AuditReaderTest {
 
     @Test
     void searchEndsAfterItsBytesAndGoesOnFromThere() throws IOException {
-        write("audit.log", 0, AuditReader.MOST_BYTES / 200);
+        write("audit.log", 0, AuditReader.MAX_BYTES / 200);
 
         AuditReader.Page first = AuditReader.read(directory, Optional.empty(), line -> line.contains(":7,"), 10);
         AuditReader.Page second = AuditReader.read(directory, first.next(), line -> line.contains(":7,"), 10);

@@ -600,14 +600,14 @@ class ControlPlaneTest {
 
     @Test
     void refusalsOfOneCallerDoNotFillTheAuditLog() throws IOException {
-        for (int i = 0; i < 10 * ChangeAudit.MOST_REFUSALS; i++) {
+        for (int i = 0; i < 10 * ChangeAudit.MAX_REFUSALS; i++) {
             refusal(control.rekey(as(STRANGER), room, rekey(2)));
         }
         refusal(control.rekey(as(MEMBER), room, rekey(2)));
         valueOf(control.createRoom(
                 as(STRANGER), new SignedRoom(STRANGER_IDENTITY, new Subject("other"), KEY).creation()));
         List<String> audited = audited();
-        assertThat(audited).hasSize(2 + ChangeAudit.MOST_REFUSALS + 2);
+        assertThat(audited).hasSize(2 + ChangeAudit.MAX_REFUSALS + 2);
         assertThat(audited.get(audited.size() - 2)).isEqualTo("room-rekeyed " + MEMBER + " owner-only -1");
         assertThat(audited.get(audited.size() - 1)).startsWith("room-created " + STRANGER + " done");
     }
@@ -615,18 +615,18 @@ class ControlPlaneTest {
     @Test
     void refusalsOfManyInventedCallersDoNotFillTheAuditLog() throws IOException {
         int before = audited().size();
-        for (int i = 0; i < 10 * ChangeAudit.MOST_REFUSALS; i++) {
+        for (int i = 0; i < 10 * ChangeAudit.MAX_REFUSALS; i++) {
             AdmittedCaller invented =
                     valueOf(control.admit(endpoint(10 + i % 100), AdmittedCaller.Proof.NONE, "10.0.0.1"));
             refusal(control.rekey(invented, room, rekey(2)));
         }
-        assertThat(audited()).hasSize(before + ChangeAudit.MOST_REFUSALS);
-        for (int i = 0; i < 20 * ChangeAudit.MOST_REFUSALS_OF_ALL; i++) {
+        assertThat(audited()).hasSize(before + ChangeAudit.MAX_REFUSALS);
+        for (int i = 0; i < 20 * ChangeAudit.MAX_REFUSALS_OF_ALL; i++) {
             AdmittedCaller invented =
                     valueOf(control.admit(endpoint(9), AdmittedCaller.Proof.NONE, "10.0." + i / 250 + "." + i % 250));
             refusal(control.rekey(invented, room, rekey(2)));
         }
-        assertThat(audited()).hasSize(before + ChangeAudit.MOST_REFUSALS_OF_ALL);
+        assertThat(audited()).hasSize(before + ChangeAudit.MAX_REFUSALS_OF_ALL);
     }
 
     @Test

@@ -234,7 +234,7 @@ final class InvitationsTest {
         createRoom(bob);
         Invited first = toRoom(bob);
         InvitationRegistry registry = new InvitationRegistry(store, clock);
-        for (int i = 1; i < InvitationRegistry.MOST_OF_USER; i++) {
+        for (int i = 1; i < InvitationRegistry.MAX_OF_USER; i++) {
             InvitationId id = new InvitationId("%064x".formatted(i));
             registry.register(
                     new InvitationTerms(id, Optional.of(ROOM), Optional.empty(), UserRole.MEMBER, 1, now.plus(LIFE)),
@@ -244,8 +244,7 @@ final class InvitationsTest {
         assertThat(further.registerAs(bob)).isEqualTo("user-limit");
         invitations.end(caller(bob), first.key.id(), InvitationStatus.REVOKED);
         assertThat(further.registerAs(bob)).isEqualTo(DONE);
-        assertThat(store.invitations(Optional.of(bob), PageRequest.first(999)))
-                .hasSize(InvitationRegistry.MOST_OF_USER);
+        assertThat(store.invitations(Optional.of(bob), PageRequest.first(999))).hasSize(InvitationRegistry.MAX_OF_USER);
     }
 
     @Test
@@ -257,7 +256,7 @@ final class InvitationsTest {
                 invited.key.proof(Optional.empty(), bob),
                 invited.key.proof(Optional.of(ROOM), carol),
                 new InvitationKey().proof(Optional.empty(), carol));
-        for (int i = 0; i < InvitationRedeemer.MOST_GUESSES; i++) {
+        for (int i = 0; i < InvitationRedeemer.MAX_GUESSES; i++) {
             assertThat(code(redeemer.redeem(joiner(carol), id, wrong.get(i % 3))))
                     .isEqualTo("invitation-unknown");
         }

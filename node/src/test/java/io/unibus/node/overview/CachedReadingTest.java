@@ -8,13 +8,12 @@ import org.junit.jupiter.api.Test;
 
 final class CachedReadingTest {
     private static final long COST = 10;
-    private static final long MOST_AGE = 10_000;
+    private static final long MAX_AGE = 10_000;
 
     private long now;
     private int readings;
     private boolean fails;
-    private final CachedReading<Integer> cached =
-            new CachedReading<>(this::read, Duration.ofNanos(MOST_AGE), () -> now);
+    private final CachedReading<Integer> cached = new CachedReading<>(this::read, Duration.ofNanos(MAX_AGE), () -> now);
 
     private Integer read() {
         if (fails) {
@@ -27,7 +26,7 @@ final class CachedReadingTest {
     @Test
     void unchangedSourceIsReadAgainOnlyAtTheMostAge() {
         cached.get();
-        now += MOST_AGE - 1;
+        now += MAX_AGE - 1;
         assertThat(cached.get()).isEqualTo(1);
         now++;
         assertThat(cached.get()).isEqualTo(2);

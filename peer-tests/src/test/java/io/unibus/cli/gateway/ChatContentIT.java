@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class ChatContentIT {
     private static final MessageType PNG = new MessageType("image/png");
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final CountDownLatch answerMayEnd = new CountDownLatch(1);
     private final CountDownLatch jobMayEnd = new CountDownLatch(1);
@@ -93,14 +93,14 @@ class ChatContentIT {
     private void fill(JobQueue jobs) {
         jobs.work(ServiceOffer.named("scan").concurrency(64), this::scan);
         JobRequest plain = JobRequest.to("scan").text("plain");
-        jobs.submit(plain.key("first")).await(PATIENCE);
-        jobs.submitAll(Collections.nCopies(1000, plain)).forEach(job -> job.await(PATIENCE));
+        jobs.submit(plain.key("first")).await(TIMEOUT);
+        jobs.submitAll(Collections.nCopies(1000, plain)).forEach(job -> job.await(TIMEOUT));
         jobs.submitAll(IntStream.range(0, 30)
                 .mapToObj(i -> JobRequest.to("idle").key("w" + i))
                 .toList());
         jobs.schedule("leap day", "0 0 29 2 *", ZoneId.of("UTC"), JobRequest.to("idle"));
         JobHandle bad = jobs.submit(plain.key("bad").text("<b>torn</b>").attempts(2));
-        assertThatThrownBy(() -> bad.await(PATIENCE)).hasMessageContaining("torn");
+        assertThatThrownBy(() -> bad.await(TIMEOUT)).hasMessageContaining("torn");
     }
 
     private void scan(IncomingJob job) throws Exception {
@@ -118,6 +118,6 @@ class ChatContentIT {
     }
 
     private static void await(CountDownLatch step) throws InterruptedException {
-        assertThat(step.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(step.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
 }

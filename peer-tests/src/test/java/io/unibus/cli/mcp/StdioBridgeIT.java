@@ -326,7 +326,7 @@ final class StdioBridgeIT {
 
     @Test
     @Tag("exhaustive")
-    void silentWorkerIsNotAwaitedBeyondThePatience() throws IOException {
+    void silentWorkerIsNotAwaitedBeyondTheTimeout() throws IOException {
         opened.push(scene.bob.serve(offer(), call -> new CountDownLatch(1).await()));
 
         assertThat(refusal(scene.alice, List.of(), "unreachable")).contains("--wait");
@@ -398,10 +398,10 @@ final class StdioBridgeIT {
         return connect(SOON, () -> remote(scene.alice, List.of()));
     }
 
-    private McpPipes connect(Duration patience, Supplier<RemoteServer> servers) throws IOException {
+    private McpPipes connect(Duration timeout, Supplier<RemoteServer> servers) throws IOException {
         Pipe input = Pipe.open();
         Pipe output = Pipe.open();
-        StdioBridge bridge = new StdioBridge(servers, patience, Channels.newOutputStream(output.sink()), log::add);
+        StdioBridge bridge = new StdioBridge(servers, timeout, Channels.newOutputStream(output.sink()), log::add);
         Thread runner = new Thread(() -> bridge.run(Channels.newInputStream(input.source())), "bridge");
         runner.start();
         List.<AutoCloseable>of(input.source(), input.sink(), output.source(), output.sink(), runner::join, bridge)

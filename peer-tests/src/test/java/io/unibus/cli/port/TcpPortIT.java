@@ -240,7 +240,7 @@ final class TcpPortIT {
     void fullListenerRefuses() throws Exception {
         own(rooms.get(1).serve(offer().concurrency(1_024), call -> new CountDownLatch(1).await()));
         listen();
-        for (int i = 0; i < PortService.MOST_CONNECTIONS; i++) {
+        for (int i = 0; i < PortService.MAX_CONNECTIONS; i++) {
             var unused = client();
         }
         assertRefused("512 connections are open already");

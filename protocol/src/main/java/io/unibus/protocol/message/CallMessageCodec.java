@@ -31,7 +31,7 @@ public final class CallMessageCodec {
     /** More than the lengths, numbers and names of any message take. */
     private static final int FIXED_BYTES = 128;
 
-    private static final int MOST_BYTES_OF_A_CHARACTER = 3;
+    private static final int MAX_BYTES_OF_A_CHARACTER = 3;
 
     private CallMessageCodec() {}
 
@@ -41,11 +41,11 @@ public final class CallMessageCodec {
         if (message instanceof CallMessage.Part part) {
             length += part.bytes().remaining();
         } else if (message instanceof CallMessage.End end) {
-            length += MOST_BYTES_OF_A_CHARACTER * end.text().length();
+            length += MAX_BYTES_OF_A_CHARACTER * end.text().length();
         } else if (message instanceof CallMessage.Open open) {
             for (Map.Entry<String, String> header : open.headers().entrySet()) {
                 length += FIXED_BYTES
-                        + MOST_BYTES_OF_A_CHARACTER * header.getValue().length();
+                        + MAX_BYTES_OF_A_CHARACTER * header.getValue().length();
             }
         }
         return length;

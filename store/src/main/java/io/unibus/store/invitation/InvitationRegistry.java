@@ -23,7 +23,7 @@ import java.util.Optional;
 /** Registers, lists and ends the invitations of a store. Its caller decides who may do so. Thread-safe. */
 public final class InvitationRegistry {
     /** The largest number of invitations that are kept for an inviter who is no admin. */
-    public static final int MOST_OF_USER = 256;
+    public static final int MAX_OF_USER = 256;
 
     /** The time for which an expired invitation is kept, so that joiners are told so and inviters find its uses. */
     public static final Duration KEPT_AFTER_EXPIRY = Duration.ofDays(7);
@@ -61,7 +61,7 @@ public final class InvitationRegistry {
         store.invitationsExpiredBefore(now.minus(KEPT_AFTER_EXPIRY), PRUNED_AT_ONCE)
                 .forEach(store::removeInvitation);
         if (inviter.isPresent() && !makeSpace(inviter.get(), now)) {
-            return Outcome.refused(InvitationRejections.tooMany(MOST_OF_USER));
+            return Outcome.refused(InvitationRejections.tooMany(MAX_OF_USER));
         }
         return store.changeInvitation(terms.id(), found -> requireSame(found.orElse(created), created));
     }
@@ -93,15 +93,15 @@ public final class InvitationRegistry {
         if (store.findUser(inviter).filter(User::isActiveAdmin).isPresent()) {
             return true;
         }
-        List<RegisteredInvitation> own = store.invitations(Optional.of(inviter), PageRequest.first(2 * MOST_OF_USER));
+        List<RegisteredInvitation> own = store.invitations(Optional.of(inviter), PageRequest.first(2 * MAX_OF_USER));
         List<RegisteredInvitation> over = own.stream()
                 .filter(it -> it.status() != InvitationStatus.ACTIVE || it.isExpired(now))
                 .sorted(Comparator.comparing(RegisteredInvitation::createdAt))
                 .toList();
-        if (own.size() - over.size() >= MOST_OF_USER) {
+        if (own.size() - over.size() >= MAX_OF_USER) {
             return false;
         }
-        over.stream().limit(Math.max(0, own.size() + 1 - MOST_OF_USER)).forEach(it -> store.removeInvitation(it.id()));
+        over.stream().limit(Math.max(0, own.size() + 1 - MAX_OF_USER)).forEach(it -> store.removeInvitation(it.id()));
         return true;
     }
 

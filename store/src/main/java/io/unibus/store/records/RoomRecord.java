@@ -42,7 +42,7 @@ public record RoomRecord(RoomState state, long version, List<String> recent, Opt
      * The largest number of members in an imported room, which fit into a record of {@link #LARGEST} bytes. Invitations
      * are refused earlier, at {@link RoomState#MAX_MEMBERS}.
      */
-    public static final int MOST_MEMBERS = 17_000;
+    public static final int MAX_STORED_MEMBERS = 17_000;
 
     /** The largest record in bytes. A server takes messages of one megabyte, headers included. */
     private static final int LARGEST = 1_000_000;

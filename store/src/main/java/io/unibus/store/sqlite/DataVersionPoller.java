@@ -22,11 +22,11 @@ final class DataVersionPoller implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(200);
     private static final Duration INTERVAL_WHILE_FAILING = Duration.ofSeconds(1);
     /** The longest wait of a poll for a lock. Together with the interval, it stays well below a second. */
-    private static final Duration POLL_PATIENCE = Duration.ofMillis(300);
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(300);
 
     private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(30);
     /** The longest time for which a checkpoint may delay writes while it waits for readers. */
-    private static final Duration CHECKPOINT_PATIENCE = Duration.ofMillis(50);
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMillis(50);
 
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -127,7 +127,7 @@ final class DataVersionPoller implements AutoCloseable {
                 writer.confirm(); // makes the file differ from all copies that were made before this start
                 fileIsMarked = true;
             }
-            writer.checkpoint(CHECKPOINT_PATIENCE);
+            writer.checkpoint(CHECKPOINT_TIMEOUT);
             checkpointFails = false;
         } catch (StoreMigratedException e) {
             LOG.debug("the store was migrated, and its file stays as it is", e);
@@ -140,7 +140,7 @@ final class DataVersionPoller implements AutoCloseable {
     private boolean poll() {
         boolean changed = true;
         try {
-            changed = writer.mayHaveForeignCommits(POLL_PATIENCE);
+            changed = writer.mayHaveForeignCommits(POLL_TIMEOUT);
             pollFails = false;
         } catch (RuntimeException e) {
             logFirst(pollFails, e);

@@ -196,8 +196,8 @@ final class RecordCache implements AutoCloseable {
         }
     }
 
-    private static boolean hasNewCommits(SqliteSession session, Duration patience) throws SQLException {
-        session.setLockTimeout(patience);
+    private static boolean hasNewCommits(SqliteSession session, Duration timeout) throws SQLException {
+        session.setLockTimeout(timeout);
         return session.hasForeignCommits();
     }
 

@@ -177,17 +177,17 @@ final class TransactionWriter {
     /**
      * Returns whether another connection, of any process, may have committed since the last call. Commits of this
      * writer do not count. Also returns true if the writer's connection is new or is busy for longer than {@code
-     * patience}.
+     * timeout}.
      */
-    boolean mayHaveForeignCommits(Duration patience) {
-        if (!awaitLock(patience)) {
+    boolean mayHaveForeignCommits(Duration timeout) {
+        if (!awaitLock(timeout)) {
             return true;
         }
         try {
             if (closed) {
                 return false;
             }
-            countForeignCommits(patience);
+            countForeignCommits(timeout);
             boolean changed = foreignCommits != reportedForeignCommits;
             reportedForeignCommits = foreignCommits;
             return changed;
@@ -218,11 +218,11 @@ final class TransactionWriter {
         }
     }
 
-    private void countForeignCommits(Duration patience) {
+    private void countForeignCommits(Duration timeout) {
         try {
             requireInPlace();
             SqliteSession session = session();
-            session.setLockTimeout(patience);
+            session.setLockTimeout(timeout);
             foreignCommits += session.hasForeignCommits() ? 1 : 0;
         } catch (SQLException e) {
             discardSession(); // a new session may work again
@@ -234,17 +234,17 @@ final class TransactionWriter {
      * Runs a checkpoint: copies the write-ahead log to the database file and empties the log. Pages that readers still
      * need are left for the next checkpoint.
      *
-     * @param patience how long the checkpoint may wait for readers, and so delay writes
+     * @param timeout how long the checkpoint may wait for readers, and so delay writes
      */
-    void checkpoint(Duration patience) {
-        if (file.isLogEmpty() || !awaitLock(patience)) {
+    void checkpoint(Duration timeout) {
+        if (file.isLogEmpty() || !awaitLock(timeout)) {
             return;
         }
         try {
             if (!closed) {
                 file.requireInPlace();
                 SqliteSession session = session();
-                session.setLockTimeout(patience);
+                session.setLockTimeout(timeout);
                 session.execute("PRAGMA wal_checkpoint(TRUNCATE)");
             }
         } catch (SQLException e) {
@@ -475,10 +475,10 @@ final class TransactionWriter {
         }
     }
 
-    private boolean awaitLock(Duration patience) {
+    private boolean awaitLock(Duration timeout) {
         boolean acquired;
         try {
-            acquired = lock.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS);
+            acquired = lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             acquired = lock.tryLock();

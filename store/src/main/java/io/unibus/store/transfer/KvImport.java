@@ -115,8 +115,8 @@ public final class KvImport {
             while (records.peek().orElse(null) instanceof SnapshotRecord.OfMember record) {
                 members = record.first().equals(room) ? members + 1 : 1;
                 room = record.first();
-                if (members > RoomRecord.MOST_MEMBERS) {
-                    throw new SnapshotException("room " + room + " has more than " + RoomRecord.MOST_MEMBERS
+                if (members > RoomRecord.MAX_STORED_MEMBERS) {
+                    throw new SnapshotException("room " + room + " has more than " + RoomRecord.MAX_STORED_MEMBERS
                             + " members, the maximum of a room in a cluster. Nothing was written. To do:"
                             + " remove members from it in the source, then try again");
                 }

@@ -80,14 +80,14 @@ public final class KvSnapshotSource implements SnapshotSource {
      *
      * @param begin starts followers that report entries to the given listeners
      * @param buckets the buckets to read; the projections may be left out if the snapshot is only read
-     * @param patience how long to wait for a moment without changes, once all entries were read
+     * @param timeout how long to wait for a moment without changes, once all entries were read
      * @throws io.unibus.store.errors.StoreException when there is no quorum, or the buckets change all the time
      */
     static SnapshotRows read(
             Function<Map<Bucket, EntryListener>, ConfirmedFollowers> begin,
             Set<Bucket> buckets,
             LongSupplier nanoTime,
-            Duration patience) {
+            Duration timeout) {
         SnapshotRows rows = new SnapshotRows(SpillSorter.create());
         return closingOnFailure(rows, () -> {
             Map<Bucket, EntryListener> listeners = new EnumMap<>(Bucket.class);
@@ -96,7 +96,7 @@ public final class KvSnapshotSource implements SnapshotSource {
             }
             try (ConfirmedFollowers followers = begin.apply(listeners)) {
                 followers.awaitCaughtUp();
-                awaitNoChange(rows, followers, nanoTime.getAsLong() + patience.toNanos(), nanoTime);
+                awaitNoChange(rows, followers, nanoTime.getAsLong() + timeout.toNanos(), nanoTime);
             }
             return rows;
         });

@@ -50,7 +50,7 @@ import java.util.function.LongSupplier;
 /** Imports snapshots into the five buckets, which must exist. Not thread-safe; close it after use. */
 public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
     private static final String MARKER_KEY = "_migrated";
-    private static final Duration SNAPSHOT_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(1);
 
     private final BucketWriter writer;
@@ -141,7 +141,7 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
     }
 
     private SnapshotRows read(Set<Bucket> buckets) {
-        return KvSnapshotSource.read(follow, buckets, nanoTime, SNAPSHOT_PATIENCE);
+        return KvSnapshotSource.read(follow, buckets, nanoTime, SNAPSHOT_TIMEOUT);
     }
 
     /**

@@ -129,10 +129,11 @@ final class LayoutOneConversion {
     private byte[] encode(RoomDelta delta) {
         RoomRecord record = delta.appliedTo(settledMembers(delta.room().roomId()));
         int members = record.state().members().size();
-        if (members > RoomRecord.MOST_MEMBERS) {
+        if (members > RoomRecord.MAX_STORED_MEMBERS) {
             throw new StoreUnusableException(
                     "room " + record.roomId() + " has " + members + " members, and a room in a cluster can have "
-                            + RoomRecord.MOST_MEMBERS + ". No record was changed. To do: start the nodes with unibus"
+                            + RoomRecord.MAX_STORED_MEMBERS
+                            + ". No record was changed. To do: start the nodes with unibus"
                             + " 0.0, remove members from that room, and upgrade again",
                     null);
         }

@@ -60,7 +60,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class ProjectionIT {
     private static final Endpoint ALICE = endpoint(1);
     private static final RoomId ROOM = new RoomId("room");
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final int CHANGES = 10_000;
     private static final int WRITERS = 16;
 
@@ -97,7 +97,7 @@ final class ProjectionIT {
             List<RoomState> rooms =
                     Race.run(writers).stream().flatMap(Collection::stream).toList();
             long changed = System.nanoTime();
-            Servers.await("the projections of " + CHANGES + " changes", PATIENCE, () -> areProjected(rooms));
+            Servers.await("the projections of " + CHANGES + " changes", TIMEOUT, () -> areProjected(rooms));
             System.out.printf(
                     "ProjectionIT: %d changes in %d ms, projections right and read %d ms after the last%n",
                     CHANGES, millis(begun, changed), millis(changed, System.nanoTime()));
@@ -147,7 +147,7 @@ final class ProjectionIT {
                     .containsExactly(ROOM);
             assertThat(store.roomsOf(leaving.get(1))).isEmpty();
             List<RoomState> rooms = List.of(state);
-            Servers.await("the projections of 16,000 memberships", PATIENCE, () -> areProjected(rooms));
+            Servers.await("the projections of 16,000 memberships", TIMEOUT, () -> areProjected(rooms));
             try (JetStreamStore other = open(1)) {
                 assertThat(other.findRoom(ROOM)).contains(state);
             }

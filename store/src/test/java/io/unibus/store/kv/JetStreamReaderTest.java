@@ -46,9 +46,9 @@ class JetStreamReaderTest {
         });
     }
 
-    private @Nullable Message next(Duration patience) {
-        if (sent == ENTRIES || patience.toNanos() < BETWEEN_MESSAGES) {
-            nanos.addAndGet(patience.toNanos());
+    private @Nullable Message next(Duration timeout) {
+        if (sent == ENTRIES || timeout.toNanos() < BETWEEN_MESSAGES) {
+            nanos.addAndGet(timeout.toNanos());
             return null;
         }
         nanos.addAndGet(BETWEEN_MESSAGES);

@@ -180,7 +180,7 @@ final class RecordsTest {
 
     @Test
     void recordThatNoNodeCouldReadIsNotWritten() {
-        assertThat(roomOf(RoomRecord.MOST_MEMBERS).toVerifiedJson()).hasSizeLessThan(1_000_000);
+        assertThat(roomOf(RoomRecord.MAX_STORED_MEMBERS).toVerifiedJson()).hasSizeLessThan(1_000_000);
         assertThatThrownBy(() -> roomOf(19_000).toVerifiedJson())
                 .isInstanceOf(StoreUnusableException.class)
                 .hasMessageContaining("was not written")

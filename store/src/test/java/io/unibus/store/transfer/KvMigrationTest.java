@@ -243,7 +243,7 @@ final class KvMigrationTest {
 
     @Test
     void roomWithTooManyMembersIsNamedBeforeAnythingIsWritten() throws SQLException {
-        Path source = withMembers(representative(), RoomRecord.MOST_MEMBERS);
+        Path source = withMembers(representative(), RoomRecord.MAX_STORED_MEMBERS);
         assertThatThrownBy(() -> migrate(buckets, source, buckets.client()))
                 .isInstanceOf(SnapshotException.class)
                 .hasMessageContaining("room lobby has more than 17000 members")

@@ -13,7 +13,7 @@ import java.time.Duration;
  * online.
  */
 final class MigratorProcess {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private MigratorProcess() {}
 
@@ -21,14 +21,14 @@ final class MigratorProcess {
         Options options = Options.builder()
                 .server(args[1])
                 .userInfo(args[2], args[3])
-                .connectionTimeout(PATIENCE)
+                .connectionTimeout(TIMEOUT)
                 .noReconnect()
                 .build();
         Connection connection = Nats.connect(options);
-        try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, PATIENCE)) {
+        try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, TIMEOUT)) {
             System.out.println("begun");
             StoreMigration migration =
-                    new StoreMigration(Path.of(args[0]), target, Clock.systemUTC(), PATIENCE, ProgressListener.NONE);
+                    new StoreMigration(Path.of(args[0]), target, Clock.systemUTC(), TIMEOUT, ProgressListener.NONE);
             StoreMigration.Report report = args[4].equals("online") ? migration.runOnline() : migration.run(true);
             System.out.println("equal " + report.isEqual());
         } finally {

@@ -66,7 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("long")
 final class StoreMigrationIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final RoomId TEAM = new RoomId("team");
     private static final int KILLS = Integer.getInteger("unibus.migration.kills", 2);
 
@@ -173,7 +173,7 @@ final class StoreMigrationIT {
         assertThat(migrate().before().conflicts()).containsExactly("different in the target: user " + both.endpoint());
         try (KvSnapshotTarget target = target()) {
             StoreMigration.Report report = new StoreMigration(
-                            database, target, Clock.systemUTC(), PATIENCE, ProgressListener.NONE)
+                            database, target, Clock.systemUTC(), TIMEOUT, ProgressListener.NONE)
                     .replacingUsers()
                     .run(true);
             assertThat(report.completed()).isTrue();
@@ -198,7 +198,7 @@ final class StoreMigrationIT {
         assertThat(migrate().before().conflicts()).containsExactly("only in the target: deleted room " + gone);
         try (KvSnapshotTarget target = target()) {
             StoreMigration migration =
-                    new StoreMigration(database, target, Clock.systemUTC(), PATIENCE, ProgressListener.NONE);
+                    new StoreMigration(database, target, Clock.systemUTC(), TIMEOUT, ProgressListener.NONE);
             assertThat(migration.replacingUsers().run(true).completed()).isTrue();
         }
         assertThat(manifestOfCluster()).isEqualTo(manifestOf(database));
@@ -209,7 +209,7 @@ final class StoreMigrationIT {
     }
 
     private static List<User> usersOf(Path database) {
-        try (SqliteStore store = SqliteStore.open(database, PATIENCE)) {
+        try (SqliteStore store = SqliteStore.open(database, TIMEOUT)) {
             return store.users();
         }
     }
@@ -243,7 +243,7 @@ final class StoreMigrationIT {
                     refused.set(true);
                 }
             };
-            assertThat(new StoreMigration(database, target, Clock.systemUTC(), PATIENCE, writer)
+            assertThat(new StoreMigration(database, target, Clock.systemUTC(), TIMEOUT, writer)
                             .run(false)
                             .isEqual())
                     .isTrue();
@@ -296,7 +296,7 @@ final class StoreMigrationIT {
         servers.pause(2);
         try (KvSnapshotTarget target = KvSnapshotTarget.open(() -> connection, Duration.ofSeconds(2))) {
             StoreMigration migration =
-                    new StoreMigration(database, target, Clock.systemUTC(), PATIENCE, ProgressListener.NONE);
+                    new StoreMigration(database, target, Clock.systemUTC(), TIMEOUT, ProgressListener.NONE);
             assertThatThrownBy(() -> migration.run(true)).isInstanceOf(StoreException.class);
             assertThat(MigrationMarker.read(database)).isEmpty();
         } finally {
@@ -310,7 +310,7 @@ final class StoreMigrationIT {
         long seed = System.nanoTime();
         System.out.println("StoreMigrationIT: kills with seed " + seed);
         Random random = new Random(seed);
-        try (SqliteStore store = SqliteStore.open(database, PATIENCE)) {
+        try (SqliteStore store = SqliteStore.open(database, TIMEOUT)) {
             ControlPlanes.fillAtRandom(store, random, 400);
         }
         SnapshotManifest source = manifestOf(database);
@@ -342,7 +342,7 @@ final class StoreMigrationIT {
         long seed = System.nanoTime();
         System.out.println("StoreMigrationIT: kills of a source that goes on with seed " + seed);
         Random random = new Random(seed);
-        try (SqliteStore store = SqliteStore.open(database, PATIENCE)) {
+        try (SqliteStore store = SqliteStore.open(database, TIMEOUT)) {
             ControlPlanes.fillAtRandom(store, random, 400);
             Duration whole = timeOfWhole("online");
             int completed = 0;
@@ -396,7 +396,7 @@ final class StoreMigrationIT {
             try {
                 report = migrateOnline();
             } finally {
-                writer.join(PATIENCE.toMillis());
+                writer.join(TIMEOUT.toMillis());
             }
             assertThat(report.completed()).as("%s", report).isTrue();
             assertThat(report.readOnly()).isPositive();
@@ -501,14 +501,14 @@ final class StoreMigrationIT {
             }
         };
         try (KvSnapshotTarget target = target()) {
-            StoreMigration migration = new StoreMigration(database, target, Clock.systemUTC(), PATIENCE, breaking);
+            StoreMigration migration = new StoreMigration(database, target, Clock.systemUTC(), TIMEOUT, breaking);
             assertThatThrownBy(() -> migration.run(true)).isInstanceOf(IllegalStateException.class);
         }
     }
 
     private StoreMigration.Report migrateOnline() {
         try (KvSnapshotTarget target = target()) {
-            return new StoreMigration(database, target, Clock.systemUTC(), PATIENCE, ProgressListener.NONE).runOnline();
+            return new StoreMigration(database, target, Clock.systemUTC(), TIMEOUT, ProgressListener.NONE).runOnline();
         }
     }
 
@@ -549,7 +549,7 @@ final class StoreMigrationIT {
 
     /** Measures the duration of a migration by a process, and then resets both sides. */
     private Duration timeOfWhole(String how) throws Exception {
-        Duration whole = runInProcess(how, PATIENCE.multipliedBy(6));
+        Duration whole = runInProcess(how, TIMEOUT.multipliedBy(6));
         assertThat(MigrationMarker.read(database)).isPresent();
         startOver();
         return whole;
@@ -561,29 +561,29 @@ final class StoreMigrationIT {
     }
 
     private void fill() {
-        try (SqliteStore store = SqliteStore.open(database, PATIENCE)) {
+        try (SqliteStore store = SqliteStore.open(database, TIMEOUT)) {
             ControlPlanes.fillRepresentative(store);
         }
     }
 
     private StoreMigration.Report migrate() {
         try (KvSnapshotTarget target = target()) {
-            return new StoreMigration(database, target, Clock.systemUTC(), PATIENCE, ProgressListener.NONE).run(true);
+            return new StoreMigration(database, target, Clock.systemUTC(), TIMEOUT, ProgressListener.NONE).run(true);
         }
     }
 
     private StoreMigration.Report check() {
         try (KvSnapshotTarget target = target()) {
-            return new StoreMigration(database, target, Clock.systemUTC(), PATIENCE, ProgressListener.NONE).check();
+            return new StoreMigration(database, target, Clock.systemUTC(), TIMEOUT, ProgressListener.NONE).check();
         }
     }
 
     private KvSnapshotTarget target() {
-        return KvSnapshotTarget.open(() -> connection, PATIENCE);
+        return KvSnapshotTarget.open(() -> connection, TIMEOUT);
     }
 
     private JetStreamStore openStore(String node) {
-        return JetStreamStore.open(() -> connection, JetStreamStoreOptions.of(node, PATIENCE, Duration.ofSeconds(2)));
+        return JetStreamStore.open(() -> connection, JetStreamStoreOptions.of(node, TIMEOUT, Duration.ofSeconds(2)));
     }
 
     private SnapshotManifest manifestOfCluster() {
@@ -594,7 +594,7 @@ final class StoreMigrationIT {
     }
 
     private static SnapshotManifest manifestOf(Path file) {
-        try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(file, PATIENCE)) {
+        try (SqliteSnapshotSource snapshot = SqliteSnapshotSource.open(file, TIMEOUT)) {
             return manifestOf(snapshot);
         }
     }

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
  * before a job names it, and none is freed meanwhile, so every copied job has its file. Not thread-safe; closed by whoever began it.
  */
 public final class FileExport implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration HOLD_LIMIT = Duration.ofSeconds(3);
 
@@ -49,7 +49,7 @@ public final class FileExport implements AutoCloseable {
 
     /** @param account leads to the account {@code HISTORY} */
     public static FileExport begin(ConnectionSource account) {
-        FileStreams storage = new FileStreams(account, System::nanoTime, PATIENCE);
+        FileStreams storage = new FileStreams(account, System::nanoTime, TIMEOUT);
         InstantSource clock = InstantSource.system();
         return new FileExport(storage, ExportHold.take(storage.withLimit(HOLD_LIMIT), clock), clock);
     }

@@ -39,7 +39,7 @@ public final class FileImport {
     private long chunksWritten;
 
     public FileImport(HistoryImport.Target target, ProgressListener progress) {
-        this.storage = new FileStreams(target.account(), System::nanoTime, FileExport.PATIENCE);
+        this.storage = new FileStreams(target.account(), System::nanoTime, FileExport.TIMEOUT);
         this.target = target;
         this.progress = progress;
     }

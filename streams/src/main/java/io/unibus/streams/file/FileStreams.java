@@ -34,9 +34,9 @@ public final class FileStreams {
     private static final int CHUNKS_IN_SLICE = 64;
 
     /** A chunk that is sent again only adds to a congestion, so its write gets more time. */
-    private static final int WRITE_PATIENCE = 3;
+    private static final int WRITE_TIMEOUT = 3;
 
-    private static final int MOST_ATTEMPTS = 16;
+    private static final int MAX_ATTEMPTS = 16;
 
     private final JetStreamClient client;
     private final RecentRecords recent;
@@ -134,7 +134,7 @@ public final class FileStreams {
 
     /** Stores what a decision makes of the present record. The decision may be applied to its own result. */
     Outcome<FileRecord> update(FileKey key, Function<Optional<FileRecord>, Outcome<FileRecord>> decision) {
-        for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             Optional<FileRecord> present = find(key, Freshness.CONFIRMED);
             Outcome<FileRecord> next = decision.apply(present);
             if (!(next instanceof Outcome.Done<FileRecord> done)
@@ -152,7 +152,7 @@ public final class FileStreams {
         for (int attempt = 0;
                 present.isPresent() && !replace(present.get().in(FileRecord.Phase.DELETED, now));
                 attempt++) {
-            if (attempt == MOST_ATTEMPTS) {
+            if (attempt == MAX_ATTEMPTS) {
                 throw contended(file.key());
             }
             present = find(file.key(), Freshness.CONFIRMED)
@@ -166,7 +166,7 @@ public final class FileStreams {
 
     /** Stores a chunk once. Returns false if it is stored with other bytes. */
     boolean write(FileRecord file, int chunk, byte[] bytes) {
-        return keyed(client, StreamNames.FILE_CHUNKS, limit.multipliedBy(WRITE_PATIENCE))
+        return keyed(client, StreamNames.FILE_CHUNKS, limit.multipliedBy(WRITE_TIMEOUT))
                         .replace(keyOf(file, chunk), 0, bytes)
                 || Arrays.equals(
                         bytes,

@@ -16,10 +16,10 @@ import java.util.Optional;
  * Withholds the frames of epochs for which a member has no sealed key, such as those before it was invited. Data that
  * is not a frame is shown; the reader refuses it.
  *
- * <p>Looks up each epoch once. A page ends early when it would contain more than {@value #MOST_EPOCHS} epochs.
+ * <p>Looks up each epoch once. A page ends early when it would contain more than {@value #MAX_EPOCHS} epochs.
  */
 final class EpochVisibility implements RecordVisibility {
-    private static final int MOST_EPOCHS = 64;
+    private static final int MAX_EPOCHS = 64;
 
     private final Store store;
     private final RoomId room;
@@ -38,7 +38,7 @@ final class EpochVisibility implements RecordVisibility {
         if (epoch.isEmpty()) {
             return Verdict.SHOWN;
         }
-        if (!hasKey.containsKey(epoch.get()) && hasKey.size() >= MOST_EPOCHS) {
+        if (!hasKey.containsKey(epoch.get()) && hasKey.size() >= MAX_EPOCHS) {
             return Verdict.NEXT_PAGE;
         }
         boolean shown = hasKey.computeIfAbsent(

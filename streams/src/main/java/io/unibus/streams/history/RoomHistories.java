@@ -34,7 +34,7 @@ import java.util.function.LongSupplier;
  */
 public final class RoomHistories implements AutoCloseable {
     /** The most records in a page. */
-    public static final int MOST_RECORDS = HistoryReader.MOST_RECORDS;
+    public static final int MAX_RECORDS = HistoryReader.MAX_RECORDS;
 
     /**
      * Divides the operation time-out: a page must be read in half of it, so that the answer is sent before the
@@ -167,7 +167,7 @@ public final class RoomHistories implements AutoCloseable {
     /**
      * Reads the next page after a sequence, for a member of a room that has a history.
      *
-     * @param count the most records, up to {@link #MOST_RECORDS}
+     * @param count the most records, up to {@link #MAX_RECORDS}
      * @throws StreamUnavailableException when it cannot be read in time
      */
     public RecordPage read(RoomState state, Endpoint member, long after, int count) {
@@ -200,7 +200,7 @@ public final class RoomHistories implements AutoCloseable {
     /** Withholds a trace report that fits into no page, which would stop each reader. Streams of 0.2.0 can store one. */
     private static RecordVisibility withoutOversized(RecordVisibility others) {
         return record ->
-                record.data().length > HistoryReader.MOST_BYTES ? RecordVisibility.Verdict.WITHHELD : others.of(record);
+                record.data().length > HistoryReader.MAX_BYTES ? RecordVisibility.Verdict.WITHHELD : others.of(record);
     }
 
     @Override

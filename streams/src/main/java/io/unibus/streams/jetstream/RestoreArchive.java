@@ -20,15 +20,15 @@ final class RestoreArchive {
     private static final byte[] MAGIC = ascii("NATSARC1");
     private static final byte[] NOTHING = {};
     private static final int UNCOMPRESSED_FRAME = 1;
-    private static final int MOST_FRAME_BYTES = 65_536;
+    private static final int MAX_FRAME_BYTES = 65_536;
     private static final int CHECKSUM_MASK = 0xa282ead8;
 
     /** The server syncs each message to its disk, and gives up a restore whose chunk takes longer than 5 s. */
-    private static final int MOST_FRAME_MESSAGES = 64;
+    private static final int MAX_FRAME_MESSAGES = 64;
 
     private final byte[] subject;
     private final Consumer<byte[]> chunks;
-    private final ByteBuffer frame = ByteBuffer.allocate(MOST_FRAME_BYTES);
+    private final ByteBuffer frame = ByteBuffer.allocate(MAX_FRAME_BYTES);
     private int messagesInFrame;
 
     /** @param subject under which the messages are stored */
@@ -47,7 +47,7 @@ final class RestoreArchive {
     void add(SnapshotMessage message) {
         long nanos = ChronoUnit.NANOS.between(Instant.EPOCH, message.storedAt());
         entry(subject, nanos, message.position(), ascii(message.headerBlock()), message.data());
-        if (++messagesInFrame == MOST_FRAME_MESSAGES) {
+        if (++messagesInFrame == MAX_FRAME_MESSAGES) {
             flush();
         }
     }

@@ -32,7 +32,7 @@ final class BusDialer {
      * The number of races in a row in which a port is reached but the login fails, before {@code /bus} is tried too. That
      * mostly leads to the same servers, and one that starts or reloads refuses logins for a moment.
      */
-    private static final int MOST_FAILED_LOGINS = 2;
+    private static final int MAX_FAILED_LOGINS = 2;
 
     private static final int LOOK_MILLIS = 25;
 
@@ -124,7 +124,7 @@ final class BusDialer {
             attempt.cancel();
             failures.put(attempt, failure);
             isPortReached |= attempt.transport() == BusTransport.NATS && attempt.isLoginSent();
-            if (isPortReached && failedLogins < MOST_FAILED_LOGINS) {
+            if (isPortReached && failedLogins < MAX_FAILED_LOGINS) {
                 waiting.removeIf(other -> other.transport() == BusTransport.WEBSOCKET);
             }
         }

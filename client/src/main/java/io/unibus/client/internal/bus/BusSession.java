@@ -39,7 +39,7 @@ public final class BusSession implements AutoCloseable {
      * The number of refused logins or certificates in a row that end the start although a node lets this identity in over HTTP. A single one
      * means nothing: a server that reloads its permissions refuses the logins that are under way.
      */
-    private static final int MOST_REFUSED_LOGINS = 8;
+    private static final int MAX_REFUSED_LOGINS = 8;
 
     /** Stands for the number of a denial whose subscription is about to be repeated. */
     private static final long RETRYING = 0;
@@ -124,7 +124,7 @@ public final class BusSession implements AutoCloseable {
     }
 
     private synchronized boolean isStartOver() {
-        return state != State.STARTING || refusedLogins >= MOST_REFUSED_LOGINS;
+        return state != State.STARTING || refusedLogins >= MAX_REFUSED_LOGINS;
     }
 
     /** Returns the link if the server has answered its first subscriptions, so that no later hint is missed on it. */
@@ -247,7 +247,7 @@ public final class BusSession implements AutoCloseable {
         synchronized (this) {
             if (state == State.STARTING) {
                 refusedLogins = explained instanceof UnreachableException ? 0 : refusedLogins + 1;
-                boolean isUncertain = explained instanceof RevokedException && refusedLogins < MOST_REFUSED_LOGINS;
+                boolean isUncertain = explained instanceof RevokedException && refusedLogins < MAX_REFUSED_LOGINS;
                 startFailure = Optional.of(isUncertain ? unreachable : explained);
             }
         }

@@ -188,8 +188,8 @@ public final class NatsLink implements BusLink {
     @Override
     public void requestRooms(List<RoomId> rooms) {
         ServerInfo info = connection.getServerInfo();
-        for (int from = 0; from < rooms.size(); from += GrantRequest.MOST_ROOMS) {
-            List<RoomId> part = rooms.subList(from, Math.min(rooms.size(), from + GrantRequest.MOST_ROOMS));
+        for (int from = 0; from < rooms.size(); from += GrantRequest.MAX_ROOMS) {
+            List<RoomId> part = rooms.subList(from, Math.min(rooms.size(), from + GrantRequest.MAX_ROOMS));
             GrantRequest request = new GrantRequest(info.getServerId(), info.getClientId(), part);
             boolean unused = publish(BusSubjects.grantRequests(self), "", request.toBytes()); // repeated while denied
         }

@@ -19,7 +19,7 @@ import java.util.Set;
  */
 final class RoomGrants {
     /** Longer than a grant takes beside some thousand connections. */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** Limits the expected rooms that are asked for, so that they leave space in a connection for those that are opened. */
     private static final int MAX_REQUESTED_AHEAD = 1_000;
@@ -60,7 +60,7 @@ final class RoomGrants {
     synchronized boolean denied(RoomId room, long nowNanos) {
         toRequest.add(room);
         long since = deniedSinceNanos.computeIfAbsent(room, first -> nowNanos);
-        return nowNanos - since >= PATIENCE.toNanos() && reported.add(room);
+        return nowNanos - since >= TIMEOUT.toNanos() && reported.add(room);
     }
 
     /** Returns the rooms to ask for now. The first request of a link has those that the login may have had no space for. */

@@ -14,7 +14,7 @@ import java.time.Duration;
 
 /** Reads the line with which a nats-server begins, and after which it waits. */
 final class ServerGreeting {
-    private static final int MOST_GREETING_BYTES = 32_768;
+    private static final int MAX_GREETING_BYTES = 32_768;
 
     private ServerGreeting() {}
 
@@ -43,7 +43,7 @@ final class ServerGreeting {
                 throw new EOFException("it closed the connection without a greeting");
             }
             line.write(part, 0, count);
-        } while (part[count - 1] != '\n' && line.size() < MOST_GREETING_BYTES);
+        } while (part[count - 1] != '\n' && line.size() < MAX_GREETING_BYTES);
         return line.toByteArray();
     }
 

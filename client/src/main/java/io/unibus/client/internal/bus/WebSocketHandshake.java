@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /** The requests with which a connection of HTTP, to a node or to a proxy, becomes a WebSocket (RFC 6455, 4.1). */
 final class WebSocketHandshake {
     private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
-    private static final int MOST_HEAD_BYTES = 32_768;
+    private static final int MAX_HEAD_BYTES = 32_768;
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
     private static final Pattern ACCEPT = Pattern.compile("(?im)^Sec-WebSocket-Accept:[ \t]*(\\S+)");
 
@@ -80,7 +80,7 @@ final class WebSocketHandshake {
 
     private static String readHead(InputStream in) throws IOException {
         StringBuilder head = new StringBuilder();
-        while (head.length() < MOST_HEAD_BYTES && head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
+        while (head.length() < MAX_HEAD_BYTES && head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
             int next = in.read();
             if (next < 0) {
                 throw new EOFException("it closed the connection without an answer");

@@ -16,7 +16,7 @@ final class WebSocketInput extends InputStream {
     private static final int CLOSE = 0x8;
     private static final int PING = 0x9;
     private static final int PONG = 0xA;
-    private static final int MOST_CONTROL_BYTES = 125;
+    private static final int MAX_CONTROL_BYTES = 125;
     private static final int TWO_BYTES_OF_LENGTH = 126;
     private static final int EIGHT_BYTES_OF_LENGTH = 127;
 
@@ -62,7 +62,7 @@ final class WebSocketInput extends InputStream {
         int size = (int) readNumber(1); // with the bit of a mask, which a server must not set
         long length =
                 size == TWO_BYTES_OF_LENGTH ? readNumber(2) : size == EIGHT_BYTES_OF_LENGTH ? readNumber(8) : size;
-        if (size > EIGHT_BYTES_OF_LENGTH || length < 0 || (kind >= CLOSE && length > MOST_CONTROL_BYTES)) {
+        if (size > EIGHT_BYTES_OF_LENGTH || length < 0 || (kind >= CLOSE && length > MAX_CONTROL_BYTES)) {
             throw new IOException("a frame of the WebSocket is malformed");
         }
         switch (kind) {

@@ -19,13 +19,13 @@ final class WebSocketOutput extends OutputStream {
     private static final int FINAL_PONG = 0x8A;
     private static final int MASKED = 0x80;
     private static final int TWO_BYTES_OF_LENGTH = 126;
-    private static final int MOST_HEADER_BYTES = 8;
+    private static final int MAX_HEADER_BYTES = 8;
 
     /** A node copies this much at once. */
     private static final int BUFFER_BYTES = 65_536;
 
     /** Two frames and their pings fill the buffer. */
-    private static final int MOST_PAYLOAD_BYTES = BUFFER_BYTES / 2 - 2 * MOST_HEADER_BYTES;
+    private static final int MAX_PAYLOAD_BYTES = BUFFER_BYTES / 2 - 2 * MAX_HEADER_BYTES;
 
     private final OutputStream out;
     private final SecureRandom random = new SecureRandom();
@@ -56,11 +56,11 @@ final class WebSocketOutput extends OutputStream {
         if (asked != null) {
             addFrame(FINAL_PONG, ByteBuffer.wrap(asked));
         }
-        for (int done = 0; done < length; done += MOST_PAYLOAD_BYTES) {
-            int count = Math.min(MOST_PAYLOAD_BYTES, length - done);
+        for (int done = 0; done < length; done += MAX_PAYLOAD_BYTES) {
+            int count = Math.min(MAX_PAYLOAD_BYTES, length - done);
             addFrame(FINAL_BINARY, ByteBuffer.wrap(bytes, offset + done, count));
             bytesSincePing += count;
-            if (bytesSincePing >= MOST_PAYLOAD_BYTES) {
+            if (bytesSincePing >= MAX_PAYLOAD_BYTES) {
                 bytesSincePing = 0;
                 addFrame(FINAL_PING, ByteBuffer.allocate(0));
             }
@@ -74,7 +74,7 @@ final class WebSocketOutput extends OutputStream {
     }
 
     private void addFrame(int kind, ByteBuffer payload) throws IOException {
-        if (buffer.remaining() < MOST_HEADER_BYTES + payload.remaining()) {
+        if (buffer.remaining() < MAX_HEADER_BYTES + payload.remaining()) {
             writeBuffer();
         }
         buffer.put((byte) kind);

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
  */
 final class CallChannel {
     /** The maximum number of last messages that wait for a frame. The other side's probes replace those that are dropped. */
-    private static final int MOST_LAST_MESSAGES = 16_384;
+    private static final int MAX_LAST_MESSAGES = 16_384;
 
     private static final long REST_DELAY = Duration.ofSeconds(30).toNanos();
     /** The other instance surely remembers this one for so long after it has sent a frame. */
@@ -195,7 +195,7 @@ final class CallChannel {
 
     /** Sends the last message of a call. An acknowledgement waits for the next frame, for 50 ms at most. */
     private void sendLast(CallMessage message) {
-        if (lastMessages.size() < MOST_LAST_MESSAGES) {
+        if (lastMessages.size() < MAX_LAST_MESSAGES) {
             lastMessages.add(message);
         }
         if (!(message instanceof CallMessage.Ack)) {

@@ -38,10 +38,10 @@ import java.util.Set;
  * there. Thread-safe.
  */
 final class CallReceiver {
-    private static final int MOST_QUEUED_BYTES = 8 << 20;
+    private static final int MAX_QUEUED_BYTES = 8 << 20;
     private static final int FRAME_OVERHEAD = 512;
-    private static final int MOST_PARKED = 256;
-    private static final int MOST_ANNOUNCEMENT_BYTES = 64 << 10;
+    private static final int MAX_PARKED = 256;
+    private static final int MAX_ANNOUNCEMENT_BYTES = 64 << 10;
     /** The pauses between questions and fetches that frames can cause before they are authenticated. */
     private static final Duration QUESTION_PAUSE = Duration.ofSeconds(1);
 
@@ -118,7 +118,7 @@ final class CallReceiver {
         judge(frame, () -> {
             if (DirectHeader.isClaimedBy(frame)) {
                 arrivedDirect(DirectHeader.parse(frame), frame);
-            } else if (frame.length > MOST_ANNOUNCEMENT_BYTES) {
+            } else if (frame.length > MAX_ANNOUNCEMENT_BYTES) {
                 throw FrameRefusedException.malformed("it is too long for an announcement");
             } else {
                 enqueue(SealedFrame.parse(frame, FrameKind.ANNOUNCEMENTS));
@@ -149,7 +149,7 @@ final class CallReceiver {
     @GuardedBy("lock")
     private boolean enqueue(byte[] frame, Handling handling) {
         int size = frame.length + FRAME_OVERHEAD;
-        if (isClosed || queuedBytes + size > MOST_QUEUED_BYTES) {
+        if (isClosed || queuedBytes + size > MAX_QUEUED_BYTES) {
             return false;
         }
         queuedBytes += size;
@@ -213,7 +213,7 @@ final class CallReceiver {
             KnownInstance sender = roster.find(header.sender()).orElse(null);
             if (channel.isEmpty()
                     && sender != null
-                    && self.channelsOf(sender.address().endpoint()) < InstanceRoster.MOST_KNOWN) {
+                    && self.channelsOf(sender.address().endpoint()) < InstanceRoster.MAX_KNOWN) {
                 return Optional.of(self.connect(sender));
             }
             if (channel.isEmpty() && sender == null && clock.now() >= askAt) {
@@ -259,7 +259,7 @@ final class CallReceiver {
                 throw e;
             }
             synchronized (lock) {
-                if (parked.size() < MOST_PARKED) {
+                if (parked.size() < MAX_PARKED) {
                     parked.add(frame);
                 }
                 fetchSoon();

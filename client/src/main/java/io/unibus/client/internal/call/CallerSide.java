@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /** The caller's end of a call. It goes from one worker to the next as long as no handler can have run, or it is idempotent. */
 final class CallerSide extends CallSide {
     /** Bounds a search in which workers keep coming and going. */
-    private static final int MOST_ATTEMPTS = 256;
+    private static final int MAX_ATTEMPTS = 256;
 
     /** The parts that a call takes from its program while it waits in a line. Further ones wait for the worker. */
     private static final int WAITING_BYTES = 4 << 10;
@@ -268,7 +268,7 @@ final class CallerSide extends CallSide {
     }
 
     private void seekAgain() {
-        if ((attempts == MOST_ATTEMPTS && !waits()) || !out.canRestart()) {
+        if ((attempts == MAX_ATTEMPTS && !waits()) || !out.canRestart()) {
             abort(withoutWorker(true));
             return;
         }

@@ -8,7 +8,7 @@ import java.util.TreeMap;
  * counts as decided: a call may then be refused that never came, but none is decided twice.
  */
 final class DecidedCalls {
-    private static final int MOST_RANGES = 64;
+    private static final int MAX_RANGES = 64;
 
     /** The last number of each range, by its first. */
     private final TreeMap<Long, Long> ranges = new TreeMap<>();
@@ -28,7 +28,7 @@ final class DecidedCalls {
         ranges.put(
                 below != null && below.getValue() == number - 1 ? below.getKey() : number,
                 above == null ? number : above);
-        if (ranges.size() > MOST_RANGES) {
+        if (ranges.size() > MAX_RANGES) {
             long first = ranges.pollFirstEntry().getKey();
             ranges.put(first, ranges.pollFirstEntry().getValue());
         }

@@ -43,7 +43,7 @@ import java.util.function.Supplier;
  */
 public final class RoomCalls {
     /** The number of instances of one endpoint with a channel, beyond which the calls of further ones are {@code busy}. */
-    static final int MOST_CALLING_INSTANCES = InstanceRoster.MOST_KNOWN / 2;
+    static final int MAX_CALLING_INSTANCES = InstanceRoster.MAX_KNOWN / 2;
 
     private static final Duration LINK_LIMIT = Duration.ofSeconds(5);
 
@@ -142,7 +142,7 @@ public final class RoomCalls {
         @Override
         public void opened(CallChannel channel, WorkerSide call) {
             int count = instances.current().channelsOf(call.caller().endpoint());
-            services.admit(call, Math.min(channel.rank, count) > MOST_CALLING_INSTANCES);
+            services.admit(call, Math.min(channel.rank, count) > MAX_CALLING_INSTANCES);
         }
     }
 

@@ -27,7 +27,7 @@ final class ServiceSlots {
     /** The time after which the slot of a caller that does not come goes to the next one. */
     private static final Duration RESERVATION_TIME = Duration.ofSeconds(3);
 
-    private static final int MOST_TICKETS = 16_384;
+    private static final int MAX_TICKETS = 16_384;
 
     private final PresenceClock clock;
     private final int capacity;
@@ -49,7 +49,7 @@ final class ServiceSlots {
     /** Adds a ticket, and returns false if there are too many. */
     boolean await(WorkerSide ticket) {
         String caller = ticket.caller().id();
-        if (tickets == MOST_TICKETS || waiting.getOrDefault(caller, Set.of()).size() >= 2 * capacity) {
+        if (tickets == MAX_TICKETS || waiting.getOrDefault(caller, Set.of()).size() >= 2 * capacity) {
             return false;
         }
         tickets++;

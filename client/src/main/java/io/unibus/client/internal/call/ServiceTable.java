@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 /** The services of this client in a room: takes or refuses their calls, and runs the handlers. Thread-safe. */
 final class ServiceTable {
     /** The memory of ended calls that one member has not acknowledged, from which on its next call is {@code busy}. */
-    private static final long MOST_HELD_BYTES = 16 << 20;
+    private static final long MAX_HELD_BYTES = 16 << 20;
 
     private static final int CALL_OVERHEAD = 1_024;
 
@@ -133,7 +133,7 @@ final class ServiceTable {
             String name = isTicket ? opening.headers().getOrDefault(ServiceSlots.TICKET_HEADER, "") : opening.service();
             Endpoint caller = call.caller().endpoint();
             Service service = services.get(name);
-            if (heldBytes.getOrDefault(caller, 0L) > MOST_HELD_BYTES) {
+            if (heldBytes.getOrDefault(caller, 0L) > MAX_HELD_BYTES) {
                 String text = "the worker holds too many replies that this member has not fetched";
                 call.detach(id -> Optional.of(new CallMessage.End(id, 1, CallException.BUSY, text)));
             } else if (service == null) {

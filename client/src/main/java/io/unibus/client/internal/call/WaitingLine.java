@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 
 /** The waiting calls of this client that the same workers can take, in their order. Guarded by the {@code CallLock}. */
 final class WaitingLine {
-    private static final int MOST_CALLS = 100_000;
-    private static final long MOST_BYTES = 64 << 20;
+    private static final int MAX_CALLS = 100_000;
+    private static final long MAX_BYTES = 64 << 20;
 
     /** The pauses between questions for a worker. They only make up for lost announcements, since a new worker tells all. */
     private static final long FIRST_PAUSE = Duration.ofMillis(250).toNanos();
@@ -84,7 +84,7 @@ final class WaitingLine {
             if (call.wasDenied()) {
                 denying.add(before.seat().worker);
             }
-        } else if (waiting.size() >= MOST_CALLS || waitingBytes >= MOST_BYTES) {
+        } else if (waiting.size() >= MAX_CALLS || waitingBytes >= MAX_BYTES) {
             call.abort(new CallException(
                     CallException.BUSY,
                     "100000 calls or 64 MiB wait for " + service + " already: make fewer at once, or submit jobs"));

@@ -36,7 +36,7 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
      * The number of keys at which a room with history forgets those of the past, which its readers can fetch again. A
      * queue forgets none, since it reaches an old key only through all later ones.
      */
-    private static final int MOST_KEYS = 64;
+    private static final int MAX_KEYS = 64;
 
     private final Endpoint self;
     private final RoomChains chains;
@@ -299,7 +299,7 @@ public final class RoomEpochs implements FrameKeySource, AutoCloseable {
     }
 
     private synchronized void keep(List<EpochFrameKey> opened) {
-        if (keys.size() >= MOST_KEYS && !latest.policy().isQueue()) {
+        if (keys.size() >= MAX_KEYS && !latest.policy().isQueue()) {
             var unused = forgetPastKeys(); // not wiped, since a reader may be using one
         }
         for (EpochFrameKey key : opened) {

@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
 /** The files of one room, for the program and for the room's queue. Thread-safe; closed by its room. */
 public final class FileEngine implements RoomFiles, HeldFiles {
 
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration DEFAULT_KEEP = Duration.ofDays(7);
     private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{32}");
 
@@ -50,8 +50,8 @@ public final class FileEngine implements RoomFiles, HeldFiles {
         T run(FileTransfer transfer) throws IOException;
     }
 
-    private <T> T run(Duration patience, Operation<T> operation) {
-        try (FileTransfer transfer = new FileTransfer(room, patience)) {
+    private <T> T run(Duration timeout, Operation<T> operation) {
+        try (FileTransfer transfer = new FileTransfer(room, timeout)) {
             return operation.run(transfer);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -69,7 +69,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
         FileUpload kept = upload.keep(upload.keep()
                 .orElse(Collections.min(
                         List.of(FileReservation.LONGEST_KEEP, Collections.max(List.of(DEFAULT_KEEP, history))))));
-        return run(PATIENCE, transfer -> {
+        return run(TIMEOUT, transfer -> {
             try (UploadJournal journal = UploadJournal.open(
                             upload, room.epochs().room(), room.runtime().instant())
                     .orElse(null)) {
@@ -88,7 +88,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
         CompletableFuture<Receipt> sent = CompletableFuture.completedFuture(
                         FrameMessage.wrap(FileNotice.TYPE, JsonWriter.object(notice::writeFields)))
                 .thenCompose(room.publish());
-        if (!room.runtime().await(sent, PATIENCE) || sent.isCompletedExceptionally()) {
+        if (!room.runtime().await(sent, TIMEOUT) || sent.isCompletedExceptionally()) {
             throw new OutcomeUnknownException("the file is stored as " + file.id()
                     + ", but no node has confirmed the message that announces it: tell the members its id");
         }
@@ -96,7 +96,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public List<StoredFile> list() {
-        return run(PATIENCE, this::readAll).stream().map(FileSeals.Opened::file).toList();
+        return run(TIMEOUT, this::readAll).stream().map(FileSeals.Opened::file).toList();
     }
 
     private List<FileSeals.Opened> readAll(FileTransfer transfer) {
@@ -129,7 +129,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public StoredFile find(String nameOrId) {
-        return run(PATIENCE, transfer -> resolve(transfer, nameOrId)).file();
+        return run(TIMEOUT, transfer -> resolve(transfer, nameOrId)).file();
     }
 
     /** Finds a file. An id is never taken for a name, or a member could put a file in the place of a deleted one. */
@@ -149,13 +149,13 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public InputStream open(String nameOrId) {
-        FileTransfer transfer = new FileTransfer(room, PATIENCE);
+        FileTransfer transfer = new FileTransfer(room, TIMEOUT);
         return new ChunkInput(transfer, resolve(transfer, nameOrId));
     }
 
     @Override
-    public InputStream open(String id, long size, Duration patience) {
-        FileTransfer transfer = new FileTransfer(room, patience);
+    public InputStream open(String id, long size, Duration timeout) {
+        FileTransfer transfer = new FileTransfer(room, timeout);
         FileSeals.Opened opened = resolve(transfer, id);
         if (opened.file().size() != size) {
             throw FileProblems.damaged(opened.id(), "its job states another size");
@@ -165,7 +165,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
 
     @Override
     public Path download(String nameOrId, Path target, FileProgress progress) {
-        return run(PATIENCE, transfer -> {
+        return run(TIMEOUT, transfer -> {
             FileSeals.Opened file = resolve(transfer, nameOrId);
             return FileSaver.save(new ChunkReader(transfer, file), file.file(), target, progress);
         });
@@ -174,7 +174,7 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     /** {@inheritDoc} An id may also name a file that is unfinished, or that this member cannot read. */
     @Override
     public void delete(String nameOrId) {
-        try (FileTransfer transfer = new FileTransfer(room, PATIENCE)) {
+        try (FileTransfer transfer = new FileTransfer(room, TIMEOUT)) {
             FileId id = ID_FORM.matcher(nameOrId).matches()
                     ? new FileId(nameOrId)
                     : resolve(transfer, nameOrId).id();
@@ -185,10 +185,10 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     }
 
     @Override
-    public String hold(JobContent content, Duration patience) {
+    public String hold(JobContent content, Duration timeout) {
         FileUpload upload =
                 FileUpload.of("job", content.size(), content::stream).type(content.type());
-        return run(patience, transfer -> new FileSender(room, seals, transfer, upload).send(Optional.empty()))
+        return run(timeout, transfer -> new FileSender(room, seals, transfer, upload).send(Optional.empty()))
                 .id();
     }
 

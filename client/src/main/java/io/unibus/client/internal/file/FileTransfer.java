@@ -33,11 +33,11 @@ final class FileTransfer implements AutoCloseable {
     private volatile boolean isQuick;
     private volatile boolean isClosed;
 
-    /** @param patience the time for which a request is repeated after its first failure */
-    FileTransfer(FileContext room, Duration patience) {
+    /** @param timeout the time for which a request is repeated after its first failure */
+    FileTransfer(FileContext room, Duration timeout) {
         this.room = room;
         this.runtime = room.runtime();
-        this.retries = new RequestRetries(runtime, patience);
+        this.retries = new RequestRetries(runtime, timeout);
     }
 
     /** Makes a request on this thread. */

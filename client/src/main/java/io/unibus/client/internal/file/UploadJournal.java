@@ -68,7 +68,7 @@ final class UploadJournal implements AutoCloseable {
     Optional<FileDescriptor> read() {
         try {
             return Optional.of(FileDescriptor.decode(
-                    Channels.newInputStream(channel.position(0)).readNBytes(SealedDescriptor.MOST_BYTES)));
+                    Channels.newInputStream(channel.position(0)).readNBytes(SealedDescriptor.MAX_BYTES)));
         } catch (IOException | MalformedException e) {
             return Optional.empty();
         }

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Reads the history of one room over HTTP, page by page, from any node. Thread-safe; each call waits for the answer. */
 public final class HistoryPages {
     /** The number of times in a row that a node may not know the last frames yet, as after an election. */
-    public static final int MOST_LATE_ANSWERS = 10;
+    public static final int MAX_LATE_ANSWERS = 10;
 
     private static final int MAX_PAGE = 1_000;
 

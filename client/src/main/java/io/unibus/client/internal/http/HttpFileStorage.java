@@ -56,7 +56,7 @@ public final class HttpFileStorage {
 
     public FilePage page(Optional<FileId> after) {
         return parse(
-                http.get(path + "?limit=" + FilePage.MOST_FILES
+                http.get(path + "?limit=" + FilePage.MAX_FILES
                         + after.map(id -> "&after=" + id).orElse("")),
                 FilePage::fromJson);
     }

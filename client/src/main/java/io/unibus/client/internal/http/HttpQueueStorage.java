@@ -33,7 +33,7 @@ public final class HttpQueueStorage implements QueueStorage {
     /** A part is sent again while the nodes are busy or elect a leader, so that a long transfer need not begin anew. */
     private static final Duration PART_RETRY_TIME = Duration.ofSeconds(5);
 
-    private static final long MOST_UPLOAD_BYTES = new QueueSizes(Long.MAX_VALUE).uploadBytes();
+    private static final long MAX_UPLOAD_BYTES = new QueueSizes(Long.MAX_VALUE).uploadBytes();
 
     private final ClusterHttp http;
     private final String path;
@@ -74,7 +74,7 @@ public final class HttpQueueStorage implements QueueStorage {
             if (!uploadOf(answer).equals(upload)) {
                 return Optional.empty(); // it was dropped and uploaded again
             }
-            if (answer.body().length != upload.lengthOf(part) || upload.size() > MOST_UPLOAD_BYTES) {
+            if (answer.body().length != upload.lengthOf(part) || upload.size() > MAX_UPLOAD_BYTES) {
                 throw new MalformedException("checkpoint", "a checkpoint has a wrong length");
             }
             parts.add(new ByteArrayInputStream(answer.body()));
@@ -137,7 +137,7 @@ public final class HttpQueueStorage implements QueueStorage {
 
     /** Returns a page that covers at least the first position. */
     private HistoryPage fetchFrames(List<Long> positions) {
-        String list = positions.stream().limit(MOST_FRAMES).map(String::valueOf).collect(Collectors.joining(","));
+        String list = positions.stream().limit(MAX_FRAMES).map(String::valueOf).collect(Collectors.joining(","));
         HttpResponse<byte[]> answer = http.fetch(path + "/frames?positions=" + list, "application/vnd.unibus.history");
         return parsing(() -> {
             long through = Long.parseLong(header(answer, "Unibus-Through-Sequence"));

@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public interface QueueStorage {
     /** The most positions in one call of {@link #frames}. */
-    int MOST_FRAMES = 128;
+    int MAX_FRAMES = 128;
 
     /**
      * Returns the checkpoints after which the log has every frame, by ascending position. Once the log was trimmed, the first of

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 final class NodePolling {
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long LONGEST_PAUSE_MILLIS = 1_000;
-    private static final int MOST_UNANSWERED = 3;
+    private static final int MAX_UNANSWERED = 3;
 
     private NodePolling() {}
 
@@ -49,7 +49,7 @@ final class NodePolling {
             try {
                 return request.get();
             } catch (OutcomeUnknownException e) {
-                if (attempts == MOST_UNANSWERED || Thread.currentThread().isInterrupted()) {
+                if (attempts == MAX_UNANSWERED || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
             }

@@ -30,8 +30,8 @@ public final class InstanceRoster {
     /** The time for which a silent instance is remembered: the five minutes by which a clock may be ahead, five more, and a margin. */
     public static final long MEMORY = Duration.ofMinutes(15).toNanos();
 
-    public static final int MOST_KNOWN = 4_096;
-    public static final int MOST_PRESENT = 256;
+    public static final int MAX_KNOWN = 4_096;
+    public static final int MAX_PRESENT = 256;
 
     private static final int MISSED_ANNOUNCEMENTS = 3;
     private static final Duration LONGEST_INTERVAL = Duration.ofMinutes(5);
@@ -66,7 +66,7 @@ public final class InstanceRoster {
         KnownInstance before = known.get(address.id());
         long epoch = frame.epoch().number();
         boolean counts = before == null
-                ? knownCounts.getOrDefault(address.endpoint(), 0) < MOST_KNOWN
+                ? knownCounts.getOrDefault(address.endpoint(), 0) < MAX_KNOWN
                 : !before.info.isMine()
                         && (epoch > before.epoch || (epoch == before.epoch && frame.number() > before.number));
         if (counts) {
@@ -111,11 +111,11 @@ public final class InstanceRoster {
     }
 
     private boolean hasSpace(InstanceAddress address) {
-        return present.size() < MOST_PRESENT
+        return present.size() < MAX_PRESENT
                 || present.values().stream()
                                 .filter(other -> other.address().endpoint().equals(address.endpoint()))
                                 .count()
-                        < MOST_PRESENT;
+                        < MAX_PRESENT;
     }
 
     private InstanceInfo describe(InstanceAddress address, List<Announcement.Service> services, boolean isMine) {

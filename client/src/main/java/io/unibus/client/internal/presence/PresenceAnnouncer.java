@@ -26,7 +26,7 @@ public final class PresenceAnnouncer {
     private static final double JITTER = 0.2;
 
     /** The number of waiting announcements from which on questions are dropped. */
-    private static final int MOST_DUE = 4_096;
+    private static final int MAX_DUE = 4_096;
 
     /** An announcement that is to be sealed and published. */
     public record Outgoing(String subject, Announcement announcement) {}
@@ -154,7 +154,7 @@ public final class PresenceAnnouncer {
      */
     public void answer(Endpoint asker, Announcement.Who who, Optional<InstanceAddress> named) {
         assert clock.lock().isHeld();
-        if (due.size() >= MOST_DUE) {
+        if (due.size() >= MAX_DUE) {
             return;
         }
         String inbox = BusSubjects.inbox(asker, current.room(), who.asker().toString());

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 /** Passes changes of presence to the program's handlers, one after another and without a lock. Thread-safe. */
 public final class PresenceWatchers {
     /** The number of events that may wait for a slow handler. */
-    private static final int MOST_WAITING = 65_536;
+    private static final int MAX_WAITING = 65_536;
 
     private final TaskQueue tasks;
     private final Consumer<Throwable> onHandlerFailed;
@@ -48,7 +48,7 @@ public final class PresenceWatchers {
     }
 
     private void tell(Watcher watcher, PresenceEvent event) {
-        if (waiting.get() >= MOST_WAITING) {
+        if (waiting.get() >= MAX_WAITING) {
             ClientLog.warn(
                     "a handler of presence is too slow, and misses that {0} {1}",
                     event.instance().id(), event.kind());

@@ -44,7 +44,7 @@ final class JobRequests {
     static JobRequest fromRecord(QueueRecord.Submit record, QueueFiles files) {
         JobTerms terms = record.terms();
         JobRequest request = JobRequest.to(terms.service())
-                .content(files.contentOf(record.content(), BoundedWaits.PATIENCE))
+                .content(files.contentOf(record.content(), BoundedWaits.TIMEOUT))
                 .lease(Duration.ofMillis(terms.leaseMillis()))
                 .attempts(terms.attempts())
                 .priority(terms.priority())

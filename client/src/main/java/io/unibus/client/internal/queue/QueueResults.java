@@ -139,7 +139,7 @@ final class QueueResults implements LedgerObserver {
                 && found.get().record() instanceof QueueRecord.Done done
                 && done.job().equals(job.id())) {
             return new JobResult(
-                    found.get().sender(), job.attempts(), log.files().contentOf(done.result(), BoundedWaits.PATIENCE));
+                    found.get().sender(), job.attempts(), log.files().contentOf(done.result(), BoundedWaits.TIMEOUT));
         }
         throw trimmed(job);
     }

@@ -158,7 +158,7 @@ public final class RoomQueue implements JobEngine {
 
     /** Returns the record of a job, after it has uploaded a large content. */
     private QueueRecord.Submit recordOf(JobRequest request) {
-        QueueContent content = log.files().store(request.content(), BoundedWaits.PATIENCE);
+        QueueContent content = log.files().store(request.content(), BoundedWaits.TIMEOUT);
         return JobRequests.toRecord(request, content, log.host().runtime().instant());
     }
 
@@ -311,7 +311,7 @@ public final class RoomQueue implements JobEngine {
         Instant first = CronLine.parse(QueueLimits.requireName("cron", cron), zone.getId())
                 .after(now)
                 .orElseThrow(() -> new MalformedException("cron", "the line never ticks again"));
-        QueueContent content = log.files().store(request.content(), BoundedWaits.PATIENCE);
+        QueueContent content = log.files().store(request.content(), BoundedWaits.TIMEOUT);
         QueueRecord.Schedule record = new QueueRecord.Schedule(
                 name, cron, zone.getId(), JobRequests.toRecord(request.at(first), content, now));
         boolean unused = QueueRefusals.isApplied(log, write(record, content).verdict());

@@ -126,7 +126,7 @@ final class HistoryCursor implements AutoCloseable {
                     .forEach(decoder::beginsAfter);
             return new Verification(probe.last(), false);
         }
-        if (!differs && lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
+        if (!differs && lateAnswers++ < HistoryPages.MAX_LATE_ANSWERS) {
             throw new UnreachableException("the node does not know position " + reached + " of the history yet");
         }
         long common = anchor.map(

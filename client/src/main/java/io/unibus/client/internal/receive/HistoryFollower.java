@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  */
 public final class HistoryFollower implements LaneFollower {
     /** The size of delivered frames that wait, beyond which further ones are read from the history. */
-    private static final int MOST_WAITING_BYTES = 4 << 20;
+    private static final int MAX_WAITING_BYTES = 4 << 20;
 
     private static final int FRAME_OVERHEAD = 128;
 
@@ -98,7 +98,7 @@ public final class HistoryFollower implements LaneFollower {
                 message.position(), message.storedAt().orElseGet(runtime::instant), message.id(), message.bytes());
         Delivered next = new Delivered(frame, FramePlace.of(frame, true, runtime.nanoTime()));
         synchronized (this) {
-            if (isBetweenLinks || waitingBytes + next.size() > MOST_WAITING_BYTES) {
+            if (isBetweenLinks || waitingBytes + next.size() > MAX_WAITING_BYTES) {
                 checkAsked++;
             } else {
                 delivered.add(next);
@@ -156,9 +156,9 @@ public final class HistoryFollower implements LaneFollower {
      *
      * @throws UnreachableException when nothing could be read for that long
      */
-    public void awaitEnd(Duration patience) {
+    public void awaitEnd(Duration timeout) {
         long check = askForCheck();
-        for (long before = reached(); !runtime.await(() -> isOver(check), patience); before = reached()) {
+        for (long before = reached(); !runtime.await(() -> isOver(check), timeout); before = reached()) {
             if (reached() == before && !isReading()) {
                 throw new UnreachableException(
                         "cannot read the history of room " + context.pages().room() + ": no node answers");
@@ -254,7 +254,7 @@ public final class HistoryFollower implements LaneFollower {
         long last = verifiedEnd();
         HistoryCursor reading = cursor.orElseThrow();
         readUntil(reading, last);
-        if (reading.position() < Math.max(last, known) && lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
+        if (reading.position() < Math.max(last, known) && lateAnswers++ < HistoryPages.MAX_LATE_ANSWERS) {
             throw new UnreachableException("the node does not know the end of the history yet");
         }
         lateAnswers = 0;

@@ -74,7 +74,7 @@ public final class HistoryScan implements AutoCloseable {
                 if (readFrame()) {
                     continue;
                 }
-                if (cursor.position() >= last || lateAnswers++ >= HistoryPages.MOST_LATE_ANSWERS) {
+                if (cursor.position() >= last || lateAnswers++ >= HistoryPages.MAX_LATE_ANSWERS) {
                     return Optional.empty();
                 }
             } catch (ClientException e) {

@@ -22,7 +22,7 @@ final class RoomListing {
     static final int FEW_ROOMS = 32;
 
     /** The number of changed rooms above which the whole list takes fewer requests. */
-    private static final int MOST_CHANGED = 10 * RoomHint.MOST_ROOMS;
+    private static final int MAX_CHANGED = 10 * RoomHint.MAX_ROOMS;
 
     private final ControlPlane control;
     private final Endpoint self;
@@ -59,7 +59,7 @@ final class RoomListing {
     synchronized void changed(Collection<RoomId> rooms) {
         if (!anyChanged) {
             changed.addAll(rooms);
-            anyChanged = changed.size() > MOST_CHANGED;
+            anyChanged = changed.size() > MAX_CHANGED;
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 /** The bounded waits of a program for what it writes to a node or reads from one. */
 public final class BoundedWaits {
     /** The time for which a method waits for a node. */
-    public static final Duration PATIENCE = Duration.ofSeconds(30);
+    public static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** A limit that stands for none, and whose nanoseconds can be added. */
     public static final Duration FOR_EVER = Duration.ofDays(36_500);
@@ -31,7 +31,7 @@ public final class BoundedWaits {
     /** Waits for a write, and longer for a large one while the connection lives. Returns whether it is decided. */
     public static boolean awaitWrite(
             ClientRuntime runtime, CompletableFuture<?> write, long bytes, BooleanSupplier isConnected) {
-        boolean isDecided = runtime.await(write, PATIENCE);
+        boolean isDecided = runtime.await(write, TIMEOUT);
         for (long left = bytes / MIN_BYTES_PER_SECOND; !isDecided && left > 0 && isConnected.getAsBoolean(); left--) {
             isDecided = runtime.await(write, Duration.ofSeconds(1));
         }
@@ -42,7 +42,7 @@ public final class BoundedWaits {
     public static <T> T awaitRead(
             ClientRuntime runtime, CompletableFuture<T> read, String what, BooleanSupplier isReading) {
         try {
-            while (!runtime.await(read, PATIENCE)) {
+            while (!runtime.await(read, TIMEOUT)) {
                 if (!isReading.getAsBoolean()) {
                     throw new UnreachableException("cannot read " + what + ": no node answers");
                 }

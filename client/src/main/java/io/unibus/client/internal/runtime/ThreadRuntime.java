@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs a client on daemon threads of its own, by the clocks of the system. Thread-safe. */
 public final class ThreadRuntime implements ClientRuntime {
     private static final int HANDLER_THREADS = 12;
-    private static final int MOST_BLOCKED_HANDLERS = 256;
+    private static final int MAX_BLOCKED_HANDLERS = 256;
     private static final int REQUEST_THREADS = 8;
     /** A last bound. The concurrency of the services is the one that counts. */
     private static final int CALL_THREADS = 4_096;
@@ -37,7 +37,7 @@ public final class ThreadRuntime implements ClientRuntime {
     /** @param handlers the program's executor for handlers; empty for threads of the client */
     public ThreadRuntime(Optional<Executor> handlers) {
         this.handlers = handlers;
-        pools.put(Work.HANDLERS, new ElasticPool("unibus-room", HANDLER_THREADS, MOST_BLOCKED_HANDLERS, timer));
+        pools.put(Work.HANDLERS, new ElasticPool("unibus-room", HANDLER_THREADS, MAX_BLOCKED_HANDLERS, timer));
         pools.put(Work.REQUESTS, new ElasticPool("unibus-request", REQUEST_THREADS, REQUEST_THREADS, timer));
         pools.put(Work.CONNECTION, new ElasticPool("unibus-connection", 1, 1, timer));
         ElasticPool callThreads = new ElasticPool("unibus-call", CALL_THREADS, CALL_THREADS, timer);

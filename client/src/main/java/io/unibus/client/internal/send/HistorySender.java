@@ -35,7 +35,7 @@ public final class HistorySender implements FrameSource {
     private static final Duration SLOW_ROUND_TRIP = Duration.ofMillis(100);
 
     /** The number of times that a shared history may lack a frame before the client leaves its node, which may be frozen. */
-    static final int MOST_ABSENCES = 5;
+    static final int MAX_ABSENCES = 5;
 
     private static final String NO_SPACE =
             "there is no space for the history (delete rooms with history, or ask the node's operator"
@@ -327,7 +327,7 @@ public final class HistorySender implements FrameSource {
         synchronized (this) {
             seen = finding instanceof FrameLookup.Finding.Expired ? arrivedAt : OptionalLong.empty();
             if (finding instanceof FrameLookup.Finding.HistoryShorter
-                    && lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
+                    && lateAnswers++ < HistoryPages.MAX_LATE_ANSWERS) {
                 throw new UnreachableException("the node does not know the end of the history yet");
             }
         }
@@ -352,7 +352,7 @@ public final class HistorySender implements FrameSource {
             settle(sent, frame -> frame.failAsUnknown(NO_SPACE, new IOException("no receipt")));
             return;
         }
-        if (storage == HistoryStorage.SHARED && countAbsence() % MOST_ABSENCES == 0) {
+        if (storage == HistoryStorage.SHARED && countAbsence() % MAX_ABSENCES == 0) {
             permit.link().ifPresent(BusLink::close);
         }
         sendAgain(sent, State.RESENDING);

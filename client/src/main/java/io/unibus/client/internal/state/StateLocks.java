@@ -19,47 +19,47 @@ public final class StateLocks implements AutoCloseable {
     public static final String FILE = "lock";
 
     /** The longest wait for another process to write one file. */
-    private static final Duration WRITE_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(10);
 
     private static final long MAX_PAUSE_MILLIS = 20;
 
     private final Path directory;
     private final LockFile file;
-    private final Duration patience;
+    private final Duration timeout;
     private final Map<String, FileLock> held = new HashMap<>();
     private boolean closed;
 
-    private StateLocks(Path directory, LockFile file, Duration patience) {
+    private StateLocks(Path directory, LockFile file, Duration timeout) {
         this.directory = directory;
         this.file = file;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
      * Begins to use a directory.
      *
      * @param directory its real path
-     * @param patience the longest wait for a process that does not share the directory, and in {@link #acquire}
+     * @param timeout the longest wait for a process that does not share the directory, and in {@link #acquire}
      */
-    public static StateLocks open(Path directory, Duration patience) {
-        LockFile file = await(directory, patience, () -> LockFile.tryShare(directory.resolve(FILE)))
+    public static StateLocks open(Path directory, Duration timeout) {
+        LockFile file = await(directory, timeout, () -> LockFile.tryShare(directory.resolve(FILE)))
                 .orElseThrow(() -> StateDirectoryException.inUse("the state directory " + directory
                         + " is in use by a process that does not share it, as those of version 0.1: stop that one, or"
                         + " choose another identity or state directory for this one"));
-        return new StateLocks(directory, file, patience);
+        return new StateLocks(directory, file, timeout);
     }
 
     /** Takes a lock until {@link #release}. Returns false when another holder keeps it. */
     public boolean acquire(String name) {
-        return await(directory, patience, () -> tryAcquire(name)).isPresent();
+        return await(directory, timeout, () -> tryAcquire(name)).isPresent();
     }
 
     /** Reads or changes a file of the directory while no other process does, and returns the result. */
     public <T> T call(Path guarded, Supplier<T> action) {
         String name = guarded.getFileName().toString();
-        if (await(directory, WRITE_PATIENCE, () -> tryAcquire(name)).isEmpty()) {
+        if (await(directory, WRITE_TIMEOUT, () -> tryAcquire(name)).isEmpty()) {
             throw StateDirectoryException.inUse(
-                    guarded + " has been locked by another process for " + WRITE_PATIENCE.toSeconds()
+                    guarded + " has been locked by another process for " + WRITE_TIMEOUT.toSeconds()
                             + " s: continue or end that process if it is suspended, and check the disk");
         }
         try {

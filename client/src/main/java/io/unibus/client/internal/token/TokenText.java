@@ -25,7 +25,7 @@ public final class TokenText {
     private static final int MASK = 31;
     private static final int HEADER_DIGITS = 4;
     private static final int CHECKSUM_BYTES = 4;
-    private static final int MOST_BYTES = (1 << (3 * BITS)) - 1;
+    private static final int MAX_BYTES = (1 << (3 * BITS)) - 1;
 
     /** Matches the beginning of a string. No digit is a {@code u}, so none begins within another. */
     private static final Pattern BEGINNING = Pattern.compile("unibus([1-9])");
@@ -35,8 +35,8 @@ public final class TokenText {
     private TokenText() {}
 
     static String write(byte[] content) {
-        if (content.length > MOST_BYTES) {
-            throw new MalformedException(WHAT, "its URLs and certificate have more than " + MOST_BYTES + " bytes");
+        if (content.length > MAX_BYTES) {
+            throw new MalformedException(WHAT, "its URLs and certificate have more than " + MAX_BYTES + " bytes");
         }
         byte[] bytes = Arrays.copyOf(content, content.length + CHECKSUM_BYTES);
         System.arraycopy(Sha256Digest.of(content), 0, bytes, content.length, CHECKSUM_BYTES);

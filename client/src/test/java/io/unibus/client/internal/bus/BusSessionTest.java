@@ -262,7 +262,7 @@ final class BusSessionTest {
     void aRoomThatStaysDeniedIsReportedOnceAndStillAskedFor() {
         nodes.onLogin = link -> link.forbidden.add("room");
         openWithRoom();
-        runtime.pass(RoomGrants.PATIENCE.minusSeconds(1));
+        runtime.pass(RoomGrants.TIMEOUT.minusSeconds(1));
         assertThat(listener.events).doesNotContain("denied room");
 
         runtime.pass(Duration.ofMinutes(1));

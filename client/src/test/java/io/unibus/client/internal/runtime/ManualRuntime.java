@@ -19,7 +19,7 @@ public final class ManualRuntime implements ClientRuntime {
     /** The monotonic clock overflows in the first second. */
     private static final long FIRST_NANOS = Long.MAX_VALUE - 1_000_000;
 
-    private static final int MOST_TASKS = 100_000;
+    private static final int MAX_TASKS = 100_000;
 
     private record Timer(long at, long order, Runnable task) {}
 
@@ -97,7 +97,7 @@ public final class ManualRuntime implements ClientRuntime {
     public boolean await(BooleanSupplier condition, Duration limit) {
         long deadline = elapsed + limit.toNanos();
         for (int tasks = 0; !condition.getAsBoolean(); tasks++) {
-            assertThat(tasks).as("tasks that do not come to rest").isLessThan(MOST_TASKS);
+            assertThat(tasks).as("tasks that do not come to rest").isLessThan(MAX_TASKS);
             if (!ready.isEmpty()) {
                 ready.remove().run();
             } else if (!timers.isEmpty() && timers.element().at() <= deadline) {

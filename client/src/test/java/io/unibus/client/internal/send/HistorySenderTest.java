@@ -131,7 +131,7 @@ final class HistorySenderTest {
         CompletableFuture<Receipt> receipt = publish("a");
         for (HistoryStorage kind : List.of(HistoryStorage.OWN_STREAM, HistoryStorage.SHARED)) {
             storage = kind;
-            for (int i = 0; i < HistorySender.MOST_ABSENCES; i++) {
+            for (int i = 0; i < HistorySender.MAX_ABSENCES; i++) {
                 assertThat(permit.granted.isOpen()).isTrue();
                 runtime.pass(HistorySender.RECEIPT_LIMIT);
             }

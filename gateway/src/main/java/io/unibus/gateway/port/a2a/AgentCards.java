@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 /** Fetches the cards of an agent, for callers and for the description of the port. Thread-safe. */
 public final class AgentCards {
     private static final String WELL_KNOWN = "/.well-known/agent-card.json";
-    private static final int MOST_BYTES = 1 << 20;
-    private static final int MOST_REDIRECTS = 5;
+    private static final int MAX_BYTES = 1 << 20;
+    private static final int MAX_REDIRECTS = 5;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
     private static final int DESCRIPTION_LENGTH = 256;
     private static final Duration DESCRIPTION_LIMIT = Duration.ofSeconds(10);
@@ -124,7 +124,7 @@ public final class AgentCards {
     /** Follows redirects here, since the caller's request for the new path would not be recognised as one for a card. */
     private ForwardResponse follow(String first, CardFetch fetch) throws IOException {
         String target = first;
-        for (int redirects = 0; redirects <= MOST_REDIRECTS; redirects++) {
+        for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
             ForwardResponse response = fetch.at(target);
             if (!REDIRECTS.contains(response.status())) {
                 return response;
@@ -135,7 +135,7 @@ public final class AgentCards {
                         .orElseThrow(() -> new MalformedJsonException("a redirect leads out of the exposed URL"));
             }
         }
-        throw new MalformedJsonException("it is behind more than " + MOST_REDIRECTS + " redirects");
+        throw new MalformedJsonException("it is behind more than " + MAX_REDIRECTS + " redirects");
     }
 
     private void respondRewritten(ExposedRequest request, ForwardResponse response, boolean isRpc) throws IOException {
@@ -179,9 +179,9 @@ public final class AgentCards {
     }
 
     private static byte[] read(ForwardResponse response) throws IOException {
-        byte[] bytes = response.body().readNBytes(MOST_BYTES + 1);
-        if (bytes.length > MOST_BYTES) {
-            throw new MalformedJsonException("it has more than " + MOST_BYTES + " bytes");
+        byte[] bytes = response.body().readNBytes(MAX_BYTES + 1);
+        if (bytes.length > MAX_BYTES) {
+            throw new MalformedJsonException("it has more than " + MAX_BYTES + " bytes");
         }
         return bytes;
     }

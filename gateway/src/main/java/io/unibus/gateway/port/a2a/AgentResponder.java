@@ -10,10 +10,10 @@ import java.util.concurrent.Semaphore;
 
 /** Passes requests on to an agent, except that it rewrites cards and refuses push notifications. Thread-safe. */
 public final class AgentResponder implements HttpPortExposure.Responder {
-    private static final int MOST_HELD_BYTES = 64 << 20;
+    private static final int MAX_HELD_BYTES = 64 << 20;
 
     private final AgentCards cards;
-    private final Semaphore budget = new Semaphore(MOST_HELD_BYTES);
+    private final Semaphore budget = new Semaphore(MAX_HELD_BYTES);
 
     public AgentResponder(AgentCards cards) {
         this.cards = cards;

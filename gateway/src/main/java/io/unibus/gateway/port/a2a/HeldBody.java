@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 
 /** The whole body of a request, which counts against a shared budget until it has been read or closed. Thread-safe. */
 final class HeldBody extends ByteArrayInputStream {
-    private static final int MOST_BYTES = 16 << 20;
+    private static final int MAX_BYTES = 16 << 20;
     private static final int FIRST_BYTES = 4 << 10;
 
     private final Semaphore budget;
@@ -35,7 +35,7 @@ final class HeldBody extends ByteArrayInputStream {
 
     private void grow() {
         int more = Math.max(FIRST_BYTES, buf.length);
-        if (buf.length + more > MOST_BYTES) {
+        if (buf.length + more > MAX_BYTES) {
             throw new HttpProblem(413, "too-large", "A request to an agent can have 16 MiB: send smaller messages.");
         }
         if (!budget.tryAcquire(more)) {

@@ -25,8 +25,8 @@ import org.apache.hc.core5.util.CharArrayBuffer;
  * @param length the size of the body, or {@link ForwardRequest#UNKNOWN_LENGTH}
  */
 record ClientRequest(String method, String target, boolean isHttp11, List<HttpField> fields, long length) {
-    static final int MOST_HEAD_BYTES = 64 << 10;
-    static final int MOST_FIELDS = 256;
+    static final int MAX_HEAD_BYTES = 64 << 10;
+    static final int MAX_FIELDS = 256;
 
     private static final Pattern LENGTH = Pattern.compile("\\d{1,18}");
 
@@ -47,7 +47,7 @@ record ClientRequest(String method, String target, boolean isHttp11, List<HttpFi
                 throw new HttpProblem(505, "http-version", "Use HTTP/1.1, or expose the server as a TCP port.");
             }
             List<HttpField> fields = Stream.of(AbstractMessageParser.parseHeaders(
-                            buffer, input, MOST_FIELDS + 1, MOST_HEAD_BYTES, LazyLineParser.INSTANCE))
+                            buffer, input, MAX_FIELDS + 1, MAX_HEAD_BYTES, LazyLineParser.INSTANCE))
                     .map(header -> new HttpField(header.getName(), header.getValue()))
                     .toList();
             return new ClientRequest(
@@ -60,7 +60,7 @@ record ClientRequest(String method, String target, boolean isHttp11, List<HttpFi
             throw new HttpProblem(
                     431,
                     "too-large",
-                    "A request can have " + MOST_FIELDS + " headers, with " + MOST_HEAD_BYTES + " bytes in all.");
+                    "A request can have " + MAX_FIELDS + " headers, with " + MAX_HEAD_BYTES + " bytes in all.");
         } catch (HttpException | IllegalArgumentException e) {
             throw new HttpProblem(
                     400, "bad-request", "The request is not valid HTTP/1: use a URL that begins with http://.");
@@ -102,7 +102,7 @@ record ClientRequest(String method, String target, boolean isHttp11, List<HttpFi
 
     /** Limits a head, and fails at the end of the stream, which the parser would take for the end of the head. */
     private static final class HeadInput extends FilterInputStream {
-        private int left = MOST_HEAD_BYTES;
+        private int left = MAX_HEAD_BYTES;
 
         HeadInput(InputStream input) {
             super(input);

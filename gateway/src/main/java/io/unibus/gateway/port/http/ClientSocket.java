@@ -28,7 +28,7 @@ final class ClientSocket implements AutoCloseable {
     private static final int BUFFER_BYTES = 8 << 10;
     private static final Http1Config LIMITS = Http1Config.custom()
             .setMaxLineLength(BUFFER_BYTES)
-            .setMaxHeaderCount(ClientRequest.MOST_FIELDS)
+            .setMaxHeaderCount(ClientRequest.MAX_FIELDS)
             .build();
 
     /** Lets a client that is still sending get to read the last response. A waiting read also looks at its deadline this often. */
@@ -37,7 +37,7 @@ final class ClientSocket implements AutoCloseable {
     private final Socket socket;
     private final Duration idleLimit;
     private final SessionInputBufferImpl received =
-            new SessionInputBufferImpl(BUFFER_BYTES, ClientRequest.MOST_HEAD_BYTES);
+            new SessionInputBufferImpl(BUFFER_BYTES, ClientRequest.MAX_HEAD_BYTES);
     private final InputStream input = new TimedInput();
 
     /** The time at which reading fails; empty while a request is under way. */

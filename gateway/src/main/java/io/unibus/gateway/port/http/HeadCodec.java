@@ -14,14 +14,14 @@ import java.util.function.Function;
 final class HeadCodec {
     static final MessageType TYPE = new MessageType("application/json");
 
-    private static final int MOST_BYTES = 128 << 10;
-    private static final int MOST_FIELDS = 1_000;
+    private static final int MAX_BYTES = 128 << 10;
+    private static final int MAX_FIELDS = 1_000;
 
     private HeadCodec() {}
 
     /** Returns the next part of a call, which must be small enough for a head. */
     static byte[] nextPart(CallStream call) {
-        return call.next(length -> length <= MOST_BYTES)
+        return call.next(length -> length <= MAX_BYTES)
                 .orElseThrow(() ->
                         new CallException("bad-head", "the call has no HTTP head: use `unibus port` on both sides"))
                 .bytes();
@@ -49,8 +49,8 @@ final class HeadCodec {
 
     static List<HttpField> fieldsOf(JsonMap head) {
         List<String> lines = head.texts("headers");
-        if (lines.size() > MOST_FIELDS || !lines.stream().allMatch(line -> line.contains(":"))) {
-            throw new IllegalArgumentException("it takes up to " + MOST_FIELDS + " headers of the form NAME:VALUE");
+        if (lines.size() > MAX_FIELDS || !lines.stream().allMatch(line -> line.contains(":"))) {
+            throw new IllegalArgumentException("it takes up to " + MAX_FIELDS + " headers of the form NAME:VALUE");
         }
         return lines.stream()
                 .map(line -> line.split(":", 2))

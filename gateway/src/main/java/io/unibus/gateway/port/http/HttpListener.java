@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /** Listens on loopback, and carries each HTTP request to a port of a room. The creator closes it, which resets open responses. */
 public final class HttpListener implements AutoCloseable {
     /** The connections beyond the limit that are told so at one time. Further ones are closed. */
-    private static final int MOST_REFUSALS = 64;
+    private static final int MAX_REFUSALS = 64;
 
     /**
      * The bounds of a listener.
@@ -32,7 +32,7 @@ public final class HttpListener implements AutoCloseable {
      */
     public record Limits(int connections, Duration idle, Duration slot) {
         public static final Limits DEFAULT =
-                new Limits(PortService.MOST_CONNECTIONS, Duration.ofMinutes(2), Duration.ofMinutes(10));
+                new Limits(PortService.MAX_CONNECTIONS, Duration.ofMinutes(2), Duration.ofMinutes(10));
     }
 
     /**
@@ -77,7 +77,7 @@ public final class HttpListener implements AutoCloseable {
     private void admit(SocketChannel socket) {
         ClientSocket client = new ClientSocket(socket, limits.idle());
         open.add(client);
-        if (open.size() > limits.connections() + MOST_REFUSALS || threads.isShutdown()) {
+        if (open.size() > limits.connections() + MAX_REFUSALS || threads.isShutdown()) {
             open.remove(client);
             client.close();
             return;

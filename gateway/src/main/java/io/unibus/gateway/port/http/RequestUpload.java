@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * notice a client that gives up. One thread adds to the body, and another starts and ends the upload.
  */
 final class RequestUpload {
-    private static final int MOST_HELD_BYTES = 64 << 10;
+    private static final int MAX_HELD_BYTES = 64 << 10;
 
     /** Completes after the held bytes have been sent; empty if no instance has taken the request. */
     private final CompletableFuture<Optional<OutgoingCall>> destination = new CompletableFuture<>();
@@ -48,7 +48,7 @@ final class RequestUpload {
     }
 
     private synchronized boolean hold(byte[] piece) {
-        if (held == null || held.size() + piece.length > MOST_HELD_BYTES) {
+        if (held == null || held.size() + piece.length > MAX_HELD_BYTES) {
             return false;
         }
         held.writeBytes(piece);

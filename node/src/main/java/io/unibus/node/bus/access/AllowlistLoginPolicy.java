@@ -42,11 +42,11 @@ public final class AllowlistLoginPolicy implements LoginPolicy, AutoCloseable {
     /** Limits how long a login is held. Longer than the connect time-outs of all clients. */
     public static final Duration HOLD_LIMIT = Duration.ofSeconds(30);
 
-    static final int MOST_WAITING = 2_000;
+    static final int MAX_WAITING = 2_000;
     /** Limits the connections of one endpoint to this node; further ones are refused. */
-    static final int MOST_PER_ENDPOINT = 100;
+    static final int MAX_PER_ENDPOINT = 100;
 
-    private static final int MOST_UNVERIFIED = 10_000;
+    private static final int MAX_UNVERIFIED = 10_000;
     private static final long RETRY_MILLIS = 100;
     private static final long UNREADABLE_RETRY_MILLIS = 1_000;
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
@@ -146,7 +146,7 @@ public final class AllowlistLoginPolicy implements LoginPolicy, AutoCloseable {
     }
 
     private void verify(AuthRequest request, EndpointConsumer verified, Runnable malformed) {
-        if (unverifiedCount.get() >= MOST_UNVERIFIED) {
+        if (unverifiedCount.get() >= MAX_UNVERIFIED) {
             return; // the login times out, and the client tries again
         }
         unverifiedCount.incrementAndGet();
@@ -166,7 +166,7 @@ public final class AllowlistLoginPolicy implements LoginPolicy, AutoCloseable {
     }
 
     private void enqueue(Login login) {
-        if (waiting.get() >= MOST_WAITING || !registry.enter(login.connection())) {
+        if (waiting.get() >= MAX_WAITING || !registry.enter(login.connection())) {
             if (isLogDue(fullLogged)) {
                 log.warn(
                         "{} logins to the bus are waiting, and no more are accepted: other clients must try again",
@@ -252,7 +252,7 @@ public final class AllowlistLoginPolicy implements LoginPolicy, AutoCloseable {
     private void grant(Login login, BusAccess.Granted access) {
         PeerConnection connection = login.connection();
         Endpoint endpoint = connection.endpoint();
-        if (connectionsLike(connection) >= MOST_PER_ENDPOINT) {
+        if (connectionsLike(connection) >= MAX_PER_ENDPOINT) {
             registry.remove(connection.id());
             refuseDelayed(login.request(), Optional.of(endpoint), DenialReason.TOO_MANY_CONNECTIONS, login.reply());
             return;

@@ -25,12 +25,12 @@ final class GrantRequestReceiver {
     private static final Duration WINDOW = Duration.ofSeconds(1);
 
     /** Limits what one endpoint sends in a window: enough for a hundred connections that ask for a thousand rooms each. */
-    private static final long MOST_BYTES = 4 << 20;
+    private static final long MAX_BYTES = 4 << 20;
 
     /** The bytes that are counted for each request besides its own. */
     private static final long REQUEST_COST = 1 << 10;
 
-    private static final int MOST_QUEUED = 20_000;
+    private static final int MAX_QUEUED = 20_000;
 
     private final PeerConnectionRegistry registry;
     private final AccessEnforcer enforcer;
@@ -48,7 +48,7 @@ final class GrantRequestReceiver {
     void follow(Connection connection) {
         Dispatcher requests = connection.createDispatcher(
                 message -> receive(message.getSubject(), Objects.requireNonNullElse(message.getData(), new byte[0])));
-        requests.setPendingLimits(MOST_QUEUED, 4 * MOST_BYTES);
+        requests.setPendingLimits(MAX_QUEUED, 4 * MAX_BYTES);
         requests.subscribe(BusSubjects.ALL_GRANT_REQUESTS);
     }
 
@@ -71,10 +71,10 @@ final class GrantRequestReceiver {
             windowBeganNanos = now;
         }
         long sent = bytesInWindow.merge(sender, cost, Long::sum);
-        if ((sent - cost) / MOST_BYTES < sent / MOST_BYTES) { // again for each multiple: it may have reconnected
+        if ((sent - cost) / MAX_BYTES < sent / MAX_BYTES) { // again for each multiple: it may have reconnected
             enforcer.closeLocal(sender, "has sent too many requests for rooms");
         }
-        return sent < MOST_BYTES;
+        return sent < MAX_BYTES;
     }
 
     private void apply(Endpoint sender, GrantRequest request) {

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class LoginObserver implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LoginObserver.class);
 
-    private static final int MOST_WAITING = 5_000;
+    private static final int MAX_WAITING = 5_000;
 
     private final DenialCounter denials;
     private final SubscriptionObserver subscriptions;
@@ -49,7 +49,7 @@ public final class LoginObserver implements AutoCloseable {
 
     /** Checks a login, in the background. */
     public void observe(AuthRequest request) {
-        if (worker.getQueue().size() < MOST_WAITING) {
+        if (worker.getQueue().size() < MAX_WAITING) {
             worker.execute(() -> check(request));
         }
     }

@@ -16,10 +16,10 @@ import java.util.stream.Stream;
  */
 final class RoomSelection {
     /** Limits the names that wait for a selection. About as many rooms as fit into the permissions of a connection. */
-    private static final int MOST_REQUESTED = 4_000;
+    private static final int MAX_REQUESTED = 4_000;
 
     /** Limits the names that are kept although the user is no member of those rooms: this node may learn of that a little later. */
-    private static final int MOST_UNMATCHED = 16;
+    private static final int MAX_UNMATCHED = 16;
 
     static final Duration UNMATCHED_LIFETIME = Duration.ofSeconds(2);
 
@@ -32,7 +32,7 @@ final class RoomSelection {
     }
 
     void request(Collection<RoomId> rooms) {
-        rooms.stream().limit(MOST_REQUESTED - requested.size()).forEach(requested::add);
+        rooms.stream().limit(MAX_REQUESTED - requested.size()).forEach(requested::add);
     }
 
     /** Returns the rooms that the next selection may add. */
@@ -49,7 +49,7 @@ final class RoomSelection {
         Set<GrantedRoom> selected = access.rooms(held, room -> fresh.contains(room) || earlier.contains(room));
         selected.forEach(room -> fresh.remove(room.roomId()));
         if (!fresh.isEmpty()) {
-            unmatched = Set.copyOf(fresh.stream().limit(MOST_UNMATCHED).toList());
+            unmatched = Set.copyOf(fresh.stream().limit(MAX_UNMATCHED).toList());
             unmatchedAtNanos = nowNanos;
         }
         return selected;

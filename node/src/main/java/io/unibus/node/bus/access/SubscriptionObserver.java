@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * subscriptions of each connection to this node whose endpoint is proven and an active user. Each subject is counted
  * once per connection.
  *
- * <p>Subscriptions that end between two checks are missed, and connections with more than {@value #MOST_SUBSCRIPTIONS}
+ * <p>Subscriptions that end between two checks are missed, and connections with more than {@value #MAX_SUBSCRIPTIONS}
  * subscriptions are skipped. Thread-safe; closed by {@link LoginObserver}.
  */
 public final class SubscriptionObserver implements AutoCloseable {
@@ -44,21 +44,21 @@ public final class SubscriptionObserver implements AutoCloseable {
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 
     /** Limits the observed connections. Higher than one node's share of the connections that a cluster admits. */
-    private static final int MOST_CONNECTIONS = 50_000;
+    private static final int MAX_CONNECTIONS = 50_000;
     /**
      * Limits the size of an answer: a subject can have 4 KiB, and even the largest answer must fit into the memory of
      * the node.
      */
-    static final int MOST_SUBSCRIPTIONS = 1_000;
+    static final int MAX_SUBSCRIPTIONS = 1_000;
     /** Limits the counted subjects that are remembered for one connection; further ones are not counted. */
-    private static final int MOST_COUNTED = 100;
+    private static final int MAX_COUNTED = 100;
 
     /** Limits the counted subjects that are remembered for all connections together. */
-    private static final int MOST_COUNTED_IN_ALL = 50_000;
+    private static final int MAX_COUNTED_IN_ALL = 50_000;
     /** The length to which counted subjects are cut off; no subject of a room is longer. */
     private static final int REMEMBERED_LENGTH = 255;
 
-    private static final int MOST_UNANSWERED = 3;
+    private static final int MAX_UNANSWERED = 3;
     private static final int PRINTED_LENGTH = 100;
 
     private final DenialCounter denials;
@@ -115,7 +115,7 @@ public final class SubscriptionObserver implements AutoCloseable {
 
     /** Observes a connection from now on. Its first check is soon. */
     void follow(ConnectionId id, Endpoint endpoint) {
-        if (connections.size() < MOST_CONNECTIONS) {
+        if (connections.size() < MAX_CONNECTIONS) {
             connections.put(id, new Observed(endpoint));
             scheduleCheck();
         }
@@ -173,7 +173,7 @@ public final class SubscriptionObserver implements AutoCloseable {
     }
 
     /**
-     * Checks all observed connections. Stops after {@link #MOST_UNANSWERED} time-outs, so that a silent server does not
+     * Checks all observed connections. Stops after {@link #MAX_UNANSWERED} time-outs, so that a silent server does not
      * block it for long.
      */
     private void checkConnections(String server, ControlPlane present) throws ExecutionException, InterruptedException {
@@ -197,7 +197,7 @@ public final class SubscriptionObserver implements AutoCloseable {
                 if (list.isPresent() && !tryCheck(entry.getKey(), connection, subscriptions, list.get())) {
                     unanswered++;
                 }
-                if (unanswered >= MOST_UNANSWERED) {
+                if (unanswered >= MAX_UNANSWERED) {
                     return;
                 }
             }
@@ -244,7 +244,7 @@ public final class SubscriptionObserver implements AutoCloseable {
     private void checkConnection(ConnectionId id, Observed connection, long subscriptions, SubjectAllowlist allowed)
             throws ExecutionException, InterruptedException {
         Optional<List<String>> subjects =
-                subscriptions > MOST_SUBSCRIPTIONS ? Optional.empty() : servers.subscriptions(id);
+                subscriptions > MAX_SUBSCRIPTIONS ? Optional.empty() : servers.subscriptions(id);
         if (subjects.isPresent()) {
             subjects.get().stream()
                     .filter(subject -> !allowed.covers(subject))
@@ -260,8 +260,8 @@ public final class SubscriptionObserver implements AutoCloseable {
 
     private void count(Observed connection, String subject) {
         String remembered = subject.substring(0, Math.min(subject.length(), REMEMBERED_LENGTH));
-        if (connection.counted.size() >= MOST_COUNTED
-                || countedInAll >= MOST_COUNTED_IN_ALL
+        if (connection.counted.size() >= MAX_COUNTED
+                || countedInAll >= MAX_COUNTED_IN_ALL
                 || !connection.counted.add(remembered)) {
             return;
         }

@@ -35,7 +35,7 @@ public final class ClusterKey {
     private static final StoredFormat FORMAT = new StoredFormat("cluster-key", 1);
     private static final String PREFIX = FORMAT.tag() + ":";
     private static final int BYTES = 32;
-    private static final int MOST_BYTES = 64 << 10;
+    private static final int MAX_BYTES = 64 << 10;
     private static final Pattern FORM = Pattern.compile(PREFIX + "[A-Za-z0-9_-]{43}");
     private static final byte[] NO_SALT = new byte[BYTES];
 
@@ -131,7 +131,7 @@ public final class ClusterKey {
     }
 
     private static ClusterKey load(Path file) throws IOException {
-        byte[] content = SecretFile.read(file, MOST_BYTES, () -> DataDirectory.requirePrivate(file));
+        byte[] content = SecretFile.read(file, MAX_BYTES, () -> DataDirectory.requirePrivate(file));
         String line = SavedText.bareKey(SavedText.of(content));
         if (!FORM.matcher(line).matches()) {
             throw new FatalException(

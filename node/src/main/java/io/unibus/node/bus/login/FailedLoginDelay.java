@@ -7,12 +7,12 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides how long the refusal of a login is delayed. After {@value #FREE} failed logins from one address within a
- * minute, each further one is. A delayed login takes memory of the server, so at most {@value #MOST_WAITING} are
+ * minute, each further one is. A delayed login takes memory of the server, so at most {@value #MAX_WAITING} are
  * delayed at a time. Thread-safe.
  */
 public final class FailedLoginDelay {
     static final int FREE = 10;
-    static final int MOST_WAITING = 100;
+    static final int MAX_WAITING = 100;
     static final Duration DELAY = Duration.ofSeconds(1);
 
     private final MinuteCounter failures;
@@ -27,7 +27,7 @@ public final class FailedLoginDelay {
      * must be called after the answer.
      */
     public long afterFailure(String address) {
-        if (failures.count(address) < FREE || waiting.get() >= MOST_WAITING) {
+        if (failures.count(address) < FREE || waiting.get() >= MAX_WAITING) {
             return 0;
         }
         waiting.incrementAndGet();

@@ -15,7 +15,7 @@ public final class LoginGate implements LoginPolicy {
     }
 
     /** Limits the held logins. Further ones get no answer, and their clients try again. */
-    private static final int MOST_HELD = 10_000;
+    private static final int MAX_HELD = 10_000;
 
     private record Login(AuthRequest request, AuthReply reply) {}
 
@@ -62,7 +62,7 @@ public final class LoginGate implements LoginPolicy {
         }
         if (state == State.CLOSED || login.request().mayBeReauthentication()) { // the server blocks on the latter
             login.reply().refuse("this node is migrated to a cluster");
-        } else if (held.size() < MOST_HELD) {
+        } else if (held.size() < MAX_HELD) {
             held.add(login);
         }
         return false;

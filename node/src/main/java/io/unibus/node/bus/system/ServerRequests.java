@@ -35,7 +35,7 @@ public final class ServerRequests {
 
     private static final int PAGE = 1024;
     /** Limits the size of a list of subscriptions, since clients choose the subjects. */
-    private static final int MOST_BYTES = 4 << 20;
+    private static final int MAX_BYTES = 4 << 20;
 
     private final Supplier<Optional<Connection>> system;
     private final Predicate<ConnectionId> isOwn;
@@ -132,7 +132,7 @@ public final class ServerRequests {
 
     /**
      * Returns the subjects that a connection subscribes to; an empty list when it is gone, and nothing when the list is
-     * larger than {@link #MOST_BYTES}.
+     * larger than {@link #MAX_BYTES}.
      *
      * @throws ExecutionException when the server does not answer
      */
@@ -141,7 +141,7 @@ public final class ServerRequests {
         String payload = "{\"cid\":" + connection.number() + ",\"subscriptions\":true}";
         Message answer =
                 requestMessage(connection.serverId(), "CONNZ", payload, LIMIT).get();
-        if (answer.getData().length > MOST_BYTES) {
+        if (answer.getData().length > MAX_BYTES) {
             return Optional.empty();
         }
         JsonValue json = parse(answer);

@@ -21,7 +21,7 @@ final class AdminReader {
     static final String STATUS = "/status";
 
     /** Limits what a faulty node can add. */
-    private static final int MOST_NODES = 32;
+    private static final int MAX_NODES = 32;
 
     private final Peer admin;
     private final Map<URI, ControlPlaneClient> nodes = new LinkedHashMap<>();
@@ -78,7 +78,7 @@ final class AdminReader {
                 URI url = URI.create(text);
                 boolean keepsTls = "https".equals(url.getScheme())
                         || !"https".equalsIgnoreCase(admin.node().url().getScheme());
-                if (keepsTls && nodes.size() < MOST_NODES) {
+                if (keepsTls && nodes.size() < MAX_NODES) {
                     add(url);
                 }
             }

@@ -131,9 +131,8 @@ public final class MigrateCommand extends BaseCommand implements Callable<Intege
             buckets.create(missing, replicas);
             try (KvSnapshotTarget target = SnapshotStores.ofCluster(account.connection());
                     BusMigration bus = BusMigration.open(path, account, histories, progress)) {
-                StoreMigration migration = new StoreMigration(
-                                path, target, Clock.systemUTC(), SnapshotStores.PATIENCE, progress)
-                        .with(bus);
+                StoreMigration migration =
+                        new StoreMigration(path, target, Clock.systemUTC(), SnapshotStores.TIMEOUT, progress).with(bus);
                 return migrate(replaceUsers ? migration.replacingUsers() : migration, bus);
             }
         } finally {

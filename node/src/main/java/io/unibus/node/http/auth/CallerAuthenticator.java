@@ -35,7 +35,7 @@ import javax.inject.Inject;
  */
 public final class CallerAuthenticator {
     /** Limits the failures of one address in the name of one endpoint within a minute. */
-    static final int MOST_FAILURES = 20;
+    static final int MAX_FAILURES = 20;
 
     private static final Problem TOO_MANY_FAILURES = Problem.of(
             429,
@@ -153,7 +153,7 @@ public final class CallerAuthenticator {
         try {
             check.run();
         } catch (InvalidSignatureException e) {
-            if (failures.count(request.source() + " " + claim.endpoint()) >= MOST_FAILURES) {
+            if (failures.count(request.source() + " " + claim.endpoint()) >= MAX_FAILURES) {
                 count(Optional.empty(), e.reason());
                 throw new ProblemException(TOO_MANY_FAILURES);
             }

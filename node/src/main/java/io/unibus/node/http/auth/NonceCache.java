@@ -21,7 +21,7 @@ final class NonceCache {
         TOO_MANY
     }
 
-    private static final int MOST_PER_ENDPOINT = 100_000;
+    private static final int MAX_PER_ENDPOINT = 100_000;
     private static final int MOST = 200_000;
 
     private final Duration lifetime;
@@ -52,7 +52,7 @@ final class NonceCache {
         if (own.contains(nonce)) {
             return Outcome.SEEN;
         }
-        if (own.size() >= MOST_PER_ENDPOINT || presentSize >= MOST) {
+        if (own.size() >= MAX_PER_ENDPOINT || presentSize >= MOST) {
             return Outcome.TOO_MANY;
         }
         own.add(nonce);

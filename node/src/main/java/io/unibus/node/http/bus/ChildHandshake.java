@@ -31,7 +31,7 @@ import org.xnio.XnioIoThread;
  * thread.
  */
 final class ChildHandshake {
-    private static final int MOST_GREETING_BYTES = 4 * 1024;
+    private static final int MAX_GREETING_BYTES = 4 * 1024;
     /** Limits what the kernel buffers for a slow reader; its default is several MiB per connection. */
     private static final int SOCKET_BUFFER_BYTES = 128 * 1024;
 
@@ -49,7 +49,7 @@ final class ChildHandshake {
     private final HostPort address;
     private final String serverId;
     private final InetAddress client;
-    private final ByteBuffer answer = ByteBuffer.allocate(MOST_GREETING_BYTES);
+    private final ByteBuffer answer = ByteBuffer.allocate(MAX_GREETING_BYTES);
     private final Consumer<Greeted> succeeded;
     private final Consumer<IOException> failed;
 

@@ -135,9 +135,9 @@ public final class RouteRequest {
     public Optional<Set<RoomId>> rooms() {
         return query("rooms").map(text -> {
             String[] ids = text.split(",", -1);
-            if (ids.length > RoomHint.MOST_ROOMS) {
+            if (ids.length > RoomHint.MAX_ROOMS) {
                 throw new MalformedException(
-                        "room-id", "rooms is a list of 1 to " + RoomHint.MOST_ROOMS + " room ids, separated by commas");
+                        "room-id", "rooms is a list of 1 to " + RoomHint.MAX_ROOMS + " room ids, separated by commas");
             }
             return Stream.of(ids).map(RoomId::new).collect(Collectors.toSet());
         });

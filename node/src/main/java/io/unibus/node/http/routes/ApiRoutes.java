@@ -65,7 +65,7 @@ public final class ApiRoutes {
     public static final String BUS = "/bus";
 
     /** Limits a page to what one answer holds: an invitation with all its uses has 21 KB. */
-    private static final int MOST_INVITATIONS = 200;
+    private static final int MAX_INVITATIONS = 200;
 
     private final ControlPlane control;
     private final InvitationControl invitations;
@@ -254,7 +254,7 @@ public final class ApiRoutes {
                         RoomId::new,
                         Room::roomId,
                         overview.withUsage(request, Room::roomId, Room::writeFields),
-                        ListAnswers.MOST_ENTRIES,
+                        ListAnswers.MAX_ENTRIES,
                         page -> control.rooms(caller, page)));
     }
 
@@ -283,7 +283,7 @@ public final class ApiRoutes {
                         RoomId::new,
                         MemberRoom::roomId,
                         overview.withUsage(request, MemberRoom::roomId, MemberRoom::writeFields),
-                        ListAnswers.MOST_ENTRIES,
+                        ListAnswers.MAX_ENTRIES,
                         page -> named.isEmpty()
                                 ? control.roomsOf(caller, member, page)
                                 : control.roomsOf(caller, member, named.get(), page)));
@@ -297,7 +297,7 @@ public final class ApiRoutes {
                         Endpoint::parse,
                         User::endpoint,
                         User::writeFields,
-                        ListAnswers.MOST_ENTRIES,
+                        ListAnswers.MAX_ENTRIES,
                         page -> control.users(caller, page)));
     }
 
@@ -309,8 +309,8 @@ public final class ApiRoutes {
                         InvitationId::new,
                         RegisteredInvitation::id,
                         RegisteredInvitation::writeFields,
-                        MOST_INVITATIONS,
-                        MOST_INVITATIONS,
+                        MAX_INVITATIONS,
+                        MAX_INVITATIONS,
                         page -> invitations.list(caller, page)));
     }
 

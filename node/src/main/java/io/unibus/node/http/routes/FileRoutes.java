@@ -25,10 +25,10 @@ import java.util.function.Supplier;
 /** Answers the requests of members for stored files. Thread-safe. */
 final class FileRoutes {
     /** Leaves workers for the other routes while a stream has no leader. */
-    private static final int MOST_REQUESTS = 10;
+    private static final int MAX_REQUESTS = 10;
 
     /** With more than 1 MiB in flight, a slow route between nodes delays the messages of all rooms. */
-    private static final int MOST_CHUNKS = 4;
+    private static final int MAX_CHUNKS = 4;
 
     private static final long REQUEST_WAIT_MILLIS = 200;
     private static final long CHUNK_WAIT_MILLIS = 1_000;
@@ -37,8 +37,8 @@ final class FileRoutes {
 
     private final ControlPlane control;
     private final NodeFiles files;
-    private final Semaphore requests = new Semaphore(MOST_REQUESTS, true);
-    private final Semaphore chunks = new Semaphore(MOST_CHUNKS, true);
+    private final Semaphore requests = new Semaphore(MAX_REQUESTS, true);
+    private final Semaphore chunks = new Semaphore(MAX_CHUNKS, true);
 
     FileRoutes(ControlPlane control, NodeFiles files) {
         this.control = control;
@@ -51,7 +51,7 @@ final class FileRoutes {
                 request,
                 room -> Outcome.done(HttpAnswer.json(
                         200,
-                        room.list(request.query("after").map(FileId::new), request.limit(FilePage.MOST_FILES))
+                        room.list(request.query("after").map(FileId::new), request.limit(FilePage.MAX_FILES))
                                 ::writeFields)));
     }
 

@@ -16,13 +16,13 @@ import java.util.concurrent.Semaphore;
  * the transport limits the memory of those that clients have not taken yet. Thread-safe.
  */
 final class HistoryRoute {
-    private static final int MOST_AT_ONCE = 8;
+    private static final int MAX_AT_ONCE = 8;
 
     private static final Problem BUSY =
             Problem.of(503, "busy", "This node is reading as many histories as it can at a time; try again.");
 
     private final ControlPlane control;
-    private final Semaphore permits = new Semaphore(MOST_AT_ONCE);
+    private final Semaphore permits = new Semaphore(MAX_AT_ONCE);
 
     HistoryRoute(ControlPlane control) {
         this.control = control;
@@ -34,7 +34,7 @@ final class HistoryRoute {
         }
         try {
             Outcome<RecordPage> outcome =
-                    control.history(caller, request.room(), request.after(), request.limit(RoomHistories.MOST_RECORDS));
+                    control.history(caller, request.room(), request.after(), request.limit(RoomHistories.MAX_RECORDS));
             if (outcome instanceof Outcome.Done<RecordPage> done) {
                 return HistoryFormat.of(request).answer(done.value()).writtenFor(request.level());
             }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Answers requests for lists: with a page if the request has {@code limit} or {@code cursor}, otherwise with the whole
- * list, up to {@link #MOST_BYTES}, since programs written for version 0.0 know no pages. Thread-safe.
+ * list, up to {@link #MAX_BYTES}, since programs written for version 0.0 know no pages. Thread-safe.
  *
  * <p>An answer that does not end the list links to the next page in the header {@code Link} (RFC 8288), and has its
  * cursor alone in {@code Unibus-Next-Cursor}, for generated clients. A cursor encodes the key of the last entry; clients
@@ -27,10 +27,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class ListAnswers {
     /** The largest number of entries on a page. */
-    static final int MOST_ENTRIES = 1_000;
+    static final int MAX_ENTRIES = 1_000;
 
     /** The largest answer. The client library accepts 8 MiB. */
-    static final int MOST_BYTES = 7 << 20;
+    static final int MAX_BYTES = 7 << 20;
 
     /** A long list takes up to 15 MiB while it is written, and all of them get about a sixteenth of the heap. */
     private static final long HEAP_PER_LONG_LIST = 256L << 20;
@@ -40,7 +40,7 @@ final class ListAnswers {
             503,
             "busy",
             "This node is writing as many long lists as it can at a time; try again, or ask for pages with ?limit="
-                    + MOST_ENTRIES + ".");
+                    + MAX_ENTRIES + ".");
 
     private final Semaphore longLists;
     private final Duration waitLimit;
@@ -63,7 +63,7 @@ final class ListAnswers {
         Optional<K> after = request.query("cursor").map(cursor -> parse(cursor, list));
         return after.isEmpty() && request.query("limit").isEmpty()
                 ? whole(list, request.level())
-                : page(list, after, Math.min(request.limit(MOST_ENTRIES), list.mostOnPage()));
+                : page(list, after, Math.min(request.limit(MAX_ENTRIES), list.mostOnPage()));
     }
 
     private static <K extends Comparable<K>> K parse(String cursor, ListSource<K, ?> list) {
@@ -120,13 +120,13 @@ final class ListAnswers {
     /** Writes batch after batch, so that only one is in memory, and the store is never held for long. */
     private static <K extends Comparable<K>, T> Outcome<HttpAnswer> joinBatches(
             ListSource<K, T> list, List<T> first, ApiLevel level) {
-        BoundedJsonArray array = new BoundedJsonArray(MOST_BYTES);
+        BoundedJsonArray array = new BoundedJsonArray(MAX_BYTES);
         Optional<K> last = Optional.empty();
         List<T> batch = first;
         while (true) {
             for (T entry : batch) {
                 if (!array.offer(JsonWriter.object(level, json -> list.fields().accept(entry, json)))) {
-                    return Outcome.done(withNextPage(answerOf(array), list.path(), last.orElseThrow(), MOST_ENTRIES));
+                    return Outcome.done(withNextPage(answerOf(array), list.path(), last.orElseThrow(), MAX_ENTRIES));
                 }
                 last = Optional.of(list.key().apply(entry));
             }

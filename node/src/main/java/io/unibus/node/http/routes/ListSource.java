@@ -35,6 +35,6 @@ record ListSource<K extends Comparable<K>, T>(
             BiConsumer<T, JsonWriter> fields,
             int batch,
             Function<PageRequest<K>, Outcome<List<T>>> read) {
-        this(path, parseKey, key, fields, batch, ListAnswers.MOST_ENTRIES, read);
+        this(path, parseKey, key, fields, batch, ListAnswers.MAX_ENTRIES, read);
     }
 }

@@ -20,10 +20,10 @@ import javax.inject.Inject;
 public final class OverviewRoutes {
     private static final String USAGE = "usage";
     private static final int USUAL_PAGE = 50;
-    private static final int MOST_RECORDS = 200;
+    private static final int MAX_RECORDS = 200;
 
     /** Keeps an answer below the 8 MiB that the client library accepts. */
-    private static final int MOST_PEERS = 20_000;
+    private static final int MAX_PEERS = 20_000;
 
     private final PeerOverview peers;
     private final StoreOverview records;
@@ -37,15 +37,15 @@ public final class OverviewRoutes {
     }
 
     HttpAnswer peers(RouteRequest request) {
-        return HttpAnswer.json(200, peers.peers(searchOf(request, MOST_PEERS)));
+        return HttpAnswer.json(200, peers.peers(searchOf(request, MAX_PEERS)));
     }
 
     HttpAnswer rooms(RouteRequest request) {
-        return HttpAnswer.json(200, records.rooms(searchOf(request, MOST_RECORDS)));
+        return HttpAnswer.json(200, records.rooms(searchOf(request, MAX_RECORDS)));
     }
 
     HttpAnswer users(RouteRequest request) {
-        return HttpAnswer.json(200, records.users(searchOf(request, MOST_RECORDS)));
+        return HttpAnswer.json(200, records.users(searchOf(request, MAX_RECORDS)));
     }
 
     private static Search searchOf(RouteRequest request, int most) {

@@ -22,7 +22,7 @@ import java.util.function.Function;
  * leaves workers for the other routes while a stream has no leader. Thread-safe.
  */
 final class QueueRoutes {
-    private static final int MOST_AT_ONCE = 6;
+    private static final int MAX_AT_ONCE = 6;
     /** Lets a burst pass, as when many workers start together. */
     private static final long WAIT_MILLIS = 200;
 
@@ -30,7 +30,7 @@ final class QueueRoutes {
             Problem.of(503, "busy", "This node is serving as many queues as it can at a time; try again.");
 
     private final ControlPlane control;
-    private final Semaphore permits = new Semaphore(MOST_AT_ONCE, true);
+    private final Semaphore permits = new Semaphore(MAX_AT_ONCE, true);
 
     QueueRoutes(ControlPlane control) {
         this.control = control;
@@ -72,7 +72,7 @@ final class QueueRoutes {
                 caller,
                 request,
                 queue -> Outcome.done(
-                        HistoryFormat.of(request).answer(queue.frames(request.positions(FramePage.MOST_POSITIONS)))));
+                        HistoryFormat.of(request).answer(queue.frames(request.positions(FramePage.MAX_POSITIONS)))));
     }
 
     private HttpAnswer answer(

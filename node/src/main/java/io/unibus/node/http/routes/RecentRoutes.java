@@ -23,7 +23,7 @@ import javax.inject.Inject;
 /** Handles the routes that tell what has happened on this node lately: its traffic and its audit log. */
 public final class RecentRoutes {
     private static final int USUAL_LINES = 50;
-    private static final int MOST_LINES = 200;
+    private static final int MAX_LINES = 200;
     private static final int LONGEST_SEARCH = 200;
 
     private final NodeConfig config;
@@ -47,7 +47,7 @@ public final class RecentRoutes {
     }
 
     HttpAnswer audit(RouteRequest request) {
-        int limit = request.query("limit").isPresent() ? request.limit(MOST_LINES) : USUAL_LINES;
+        int limit = request.query("limit").isPresent() ? request.limit(MAX_LINES) : USUAL_LINES;
         Optional<AuditReader.Cursor> before = request.query("before").map(AuditReader.Cursor::parse);
         AuditNames names = new AuditNames(store, nanoTime);
         Predicate<String> filter = filter(request.query("q").orElse("").strip(), names);

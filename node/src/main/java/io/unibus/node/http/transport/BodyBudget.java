@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * to twice: while it grows, and as a copy for its route. Thread-safe.
  */
 public final class BodyBudget {
-    private static final long MOST_BYTES =
+    private static final long MAX_BYTES =
             Math.min(64L * 1024 * 1024, Runtime.getRuntime().maxMemory() / 8);
 
     private final AtomicLong held = new AtomicLong();
-    private final AddressQuota addresses = new AddressQuota(MOST_BYTES / 4);
+    private final AddressQuota addresses = new AddressQuota(MAX_BYTES / 4);
 
     /** Returns whether more bytes of a client may be held. They count until {@link #release}. */
     boolean hold(InetAddress client, long bytes) {
-        if (held.get() > MOST_BYTES || !addresses.take(client, bytes)) {
+        if (held.get() > MAX_BYTES || !addresses.take(client, bytes)) {
             return false;
         }
         held.addAndGet(bytes);

@@ -8,7 +8,7 @@ import java.nio.ByteBuffer;
  * thread.
  */
 final class ChunkedForm {
-    private static final int MOST_DIGITS = 8;
+    private static final int MAX_DIGITS = 8;
 
     private Part next = Part.SIZE;
     private int digits;
@@ -62,7 +62,7 @@ final class ChunkedForm {
         int value = Character.digit(character, 16);
         size = size * 16 + value;
         digits++;
-        return value >= 0 && digits <= MOST_DIGITS;
+        return value >= 0 && digits <= MAX_DIGITS;
     }
 
     private boolean acceptEndOfSize() {

@@ -20,7 +20,7 @@ import org.xnio.conduits.StreamSinkConduit;
  * handler has a body. Used on the connection's I/O thread.
  */
 final class HeadErrorConduit extends AbstractStreamSinkConduit<StreamSinkConduit> {
-    private static final int MOST_BYTES = 1024;
+    private static final int MAX_BYTES = 1024;
     private static final Pattern BARE = Pattern.compile(
             "HTTP/1\\.[01] 400 (?<reason>[^\r]*)\r\n(?=.*Content-Length: 0\r\n)(?=.*Connection: close\r\n).*\r\n\r\n",
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
@@ -81,7 +81,7 @@ final class HeadErrorConduit extends AbstractStreamSinkConduit<StreamSinkConduit
 
     /** Returns the answer with a problem document, if the source is a bare one; otherwise null. */
     private static @Nullable ByteBuffer replacement(ByteBuffer source) {
-        if (source.remaining() > MOST_BYTES) {
+        if (source.remaining() > MAX_BYTES) {
             return null;
         }
         Matcher bare = BARE.matcher(StandardCharsets.ISO_8859_1.decode(source.duplicate()));

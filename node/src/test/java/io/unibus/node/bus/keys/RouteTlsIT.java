@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RouteTlsIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final SecureRandom RANDOM = new SecureRandom();
-    private static final int MOST_PROBES = 10;
+    private static final int MAX_PROBES = 10;
     private static final Secret PASSWORD = Secret.of("secret");
 
     @TempDir
@@ -177,7 +177,7 @@ final class RouteTlsIT {
             throws InterruptedException {
         try (PeerProbes probes = new PeerProbes(() -> own.map(ClusterAuthority.Leaf::context))) {
             ProbeResult.Status status = ProbeResult.Status.UNKNOWN;
-            for (int attempt = 0; attempt < MOST_PROBES && status == ProbeResult.Status.UNKNOWN; attempt++) {
+            for (int attempt = 0; attempt < MAX_PROBES && status == ProbeResult.Status.UNKNOWN; attempt++) {
                 status = probes.probe(List.of(new PeerAddress(address.host(), address.port())))
                         .get(0)
                         .status();

@@ -249,7 +249,7 @@ final class SignedRequestIT {
     @Test
     void frequentFailuresAreLimitedPerSource() throws IOException {
         start(BusAuth.ENFORCE);
-        for (int i = 0; i < CallerAuthenticator.MOST_FAILURES; i++) {
+        for (int i = 0; i < CallerAuthenticator.MAX_FAILURES; i++) {
             SentRequest forged = get("/rooms/x")
                     .signedBy(
                             stranger,
@@ -272,7 +272,7 @@ final class SignedRequestIT {
         assertThat(parts.denials.all())
                 .extracting(DenialCounter.Denial::reason, DenialCounter.Denial::count)
                 .containsExactlyInAnyOrder(
-                        Tuple.tuple(DenialReason.SIGNATURE_WRONG, CallerAuthenticator.MOST_FAILURES + 1L),
+                        Tuple.tuple(DenialReason.SIGNATURE_WRONG, CallerAuthenticator.MAX_FAILURES + 1L),
                         Tuple.tuple(DenialReason.USER_UNKNOWN, 1L));
     }
 

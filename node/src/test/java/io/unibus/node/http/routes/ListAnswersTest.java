@@ -34,7 +34,7 @@ final class ListAnswersTest {
     private record Entry(int key, String text) {}
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, BATCH, BATCH + 1, BATCH + 2, 2 * BATCH + 1, ListAnswers.MOST_ENTRIES + 1})
+    @ValueSource(ints = {0, 1, BATCH, BATCH + 1, BATCH + 2, 2 * BATCH + 1, ListAnswers.MAX_ENTRIES + 1})
     void listWithoutLimitAndCursorIsWhole(int size) {
         add(size, "");
 
@@ -86,13 +86,13 @@ final class ListAnswersTest {
 
     @Test
     void cursorWithoutLimitGetsAPage() {
-        add(ListAnswers.MOST_ENTRIES + 2, "");
+        add(ListAnswers.MAX_ENTRIES + 2, "");
         String cursor =
                 Objects.requireNonNull(get(Map.of("limit", "1")).headers().get("Unibus-Next-Cursor"));
 
         HttpAnswer page = get(Map.of("cursor", cursor));
 
-        assertThat(keysOf(page)).hasSize(ListAnswers.MOST_ENTRIES).startsWith(1);
+        assertThat(keysOf(page)).hasSize(ListAnswers.MAX_ENTRIES).startsWith(1);
         assertThat(page.headers()).containsKey("Link");
     }
 

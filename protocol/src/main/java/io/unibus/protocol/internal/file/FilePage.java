@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param next the value of {@code after} for the next page; empty on the last one
  */
 public record FilePage(List<FileStatus> files, Optional<FileId> next) {
-    public static final int MOST_FILES = 100;
+    public static final int MAX_FILES = 100;
 
     public FilePage {
         files = List.copyOf(files);

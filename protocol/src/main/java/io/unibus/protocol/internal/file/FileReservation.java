@@ -21,14 +21,14 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
     /** The largest chunk: plaintext and a tag. */
     public static final int CHUNK_BYTES = PLAIN_BYTES + 16;
 
-    public static final long MOST_BYTES = 65L << 30;
+    public static final long MAX_BYTES = 65L << 30;
     public static final Duration LONGEST_KEEP = Duration.ofDays(3650);
     public static final String CHUNK_TYPE = "application/octet-stream";
 
     /** @throws MalformedException when a value is out of range */
     public FileReservation {
-        if (size < 0 || size > MOST_BYTES) {
-            throw new MalformedException("file", "a stored file has at most " + (MOST_BYTES >> 30) + " GiB");
+        if (size < 0 || size > MAX_BYTES) {
+            throw new MalformedException("file", "a stored file has at most " + (MAX_BYTES >> 30) + " GiB");
         }
         if ((long) chunks * CHUNK_BYTES < size || chunks > size / PLAIN_BYTES + 2) {
             throw new MalformedException("file", "the number of chunks does not fit the size");

@@ -6,13 +6,13 @@ import java.util.Base64;
 
 /** The name, key and hash of a file, which only members can open. It is the body of the request that completes a file. */
 public record SealedDescriptor(String base64) {
-    public static final int MOST_BYTES = 4096;
+    public static final int MAX_BYTES = 4096;
 
-    /** @throws MalformedException when the text is not the base64 of 1 to {@value #MOST_BYTES} bytes */
+    /** @throws MalformedException when the text is not the base64 of 1 to {@value #MAX_BYTES} bytes */
     public SealedDescriptor {
         int length = decode(base64).length;
-        if (length == 0 || length > MOST_BYTES) {
-            throw new MalformedException("file", "a descriptor has 1 to " + MOST_BYTES + " bytes");
+        if (length == 0 || length > MAX_BYTES) {
+            throw new MalformedException("file", "a descriptor has 1 to " + MAX_BYTES + " bytes");
         }
     }
 

@@ -9,7 +9,7 @@ import io.unibus.protocol.HistoryPolicy;
  */
 public record QueueSizes(long budget) {
     private static final long LEAST_LOG_BYTES = 8L << 20;
-    private static final long MOST_STATE_BYTES = 128L << 20;
+    private static final long MAX_STATE_BYTES = 128L << 20;
 
     public static QueueSizes of(HistoryPolicy policy) {
         return new QueueSizes(policy.maxBytes());
@@ -22,7 +22,7 @@ public record QueueSizes(long budget) {
 
     /** Returns the limit of the weight of the ledger's state. */
     public long stateBytes() {
-        return Math.min(logBytes() / 4, MOST_STATE_BYTES);
+        return Math.min(logBytes() / 4, MAX_STATE_BYTES);
     }
 
     /** Returns the number of done jobs whose key or file the ledger remembers. */

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  */
 public record FramePage(List<StreamRecord> frames, long through) {
     /** The most positions in one request. */
-    public static final int MOST_POSITIONS = 128;
+    public static final int MAX_POSITIONS = 128;
 
     public FramePage {
         frames = List.copyOf(frames);

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /** The space that a queue may take on a node, and what is dropped to stay within it. An upload is never refused for space. */
 public record QueueAllowance(QueueSizes sizes) {
-    static final int MOST_CHECKPOINTS = 32;
-    static final int MOST_UPLOADS = 32;
+    static final int MAX_CHECKPOINTS = 32;
+    static final int MAX_UPLOADS = 32;
 
     /** The base and the newest two. */
     private static final int PROTECTED_POSITIONS = 3;
@@ -43,7 +43,7 @@ public record QueueAllowance(QueueSizes sizes) {
     /** Adds or advances an upload, and drops the other uploads with the least progress until it fits. */
     QueueCatalog admit(QueueCatalog catalog, Upload upload) {
         QueueCatalog next = catalog.withUpload(upload);
-        while (next.uploads().size() > MOST_UPLOADS || next.bytes() > partBytes()) {
+        while (next.uploads().size() > MAX_UPLOADS || next.bytes() > partBytes()) {
             Upload least = next.uploads().stream()
                     .filter(other -> !other.equals(upload))
                     .min(Comparator.comparingLong(Upload::bytes))
@@ -58,7 +58,7 @@ public record QueueAllowance(QueueSizes sizes) {
         List<Checkpoint> all = new ArrayList<>(catalog.checkpoints());
         all.add(catalog.at(added.position()).isEmpty() ? added.widenedBy(1) : added);
         all.sort(Comparator.comparingLong(Checkpoint::position));
-        while (all.size() > MOST_CHECKPOINTS || bytesOf(all.stream()) > PROTECTED_POSITIONS * sizes.uploadBytes()) {
+        while (all.size() > MAX_CHECKPOINTS || bytesOf(all.stream()) > PROTECTED_POSITIONS * sizes.uploadBytes()) {
             int index = all.indexOf(leastUseful(all));
             long span = all.remove(index).span();
             if (index < all.size()) {

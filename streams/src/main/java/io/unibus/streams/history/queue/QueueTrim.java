@@ -32,9 +32,9 @@ final class QueueTrim {
     private static final Logger log = LoggerFactory.getLogger(QueueTrim.class);
 
     /** Ends a pass, so that other queues get their turn. */
-    private static final int MOST_STEPS = 2 * QueueAllowance.MOST_CHECKPOINTS;
+    private static final int MAX_STEPS = 2 * QueueAllowance.MAX_CHECKPOINTS;
 
-    private static final int MOST_FILTERS = 1_024;
+    private static final int MAX_FILTERS = 1_024;
 
     private final RoomId room;
     private final Duration maxAge;
@@ -76,7 +76,7 @@ final class QueueTrim {
 
     private void trim() {
         freeFrames();
-        for (int steps = 0; steps < MOST_STEPS && step(); steps++) {
+        for (int steps = 0; steps < MAX_STEPS && step(); steps++) {
             hasBegun = true;
         }
         stream.freeParts(stream.catalog());
@@ -147,7 +147,7 @@ final class QueueTrim {
         Set<String> filters = new LinkedHashSet<>();
         kept.build().sorted().forEachOrdered(position -> {
             Optional<String> filter = QueueKeys.filterToFree(position, needed::frees);
-            if (filter.isPresent() && filters.add(filter.get()) && filters.size() == MOST_FILTERS) {
+            if (filter.isPresent() && filters.add(filter.get()) && filters.size() == MAX_FILTERS) {
                 stream.purge(filters, through);
                 filters.clear();
             }
@@ -164,7 +164,7 @@ final class QueueTrim {
         long lost = 0;
         long after = catalog.base();
         while (true) {
-            List<Long> next = needed.next(after, through, FramePage.MOST_POSITIONS);
+            List<Long> next = needed.next(after, through, FramePage.MAX_POSITIONS);
             if (next.isEmpty()) {
                 break;
             }

@@ -29,7 +29,7 @@ final class HistorySequencer {
     static final long TICK_MILLIS = 100;
 
     /** Limits the waiting messages. A room may take half of what is free, so a flood leaves space for the others. */
-    private static final long MOST_WAITING_BYTES = 48L << 20;
+    private static final long MAX_WAITING_BYTES = 48L << 20;
 
     /** Limits the writes that are under way to a shard. Heartbeats wait behind them on the route. */
     private static final long WINDOW_BYTES = 512 << 10;
@@ -40,13 +40,13 @@ final class HistorySequencer {
     private static final long ANSWER_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** Ends the repetitions of a message long before the shard forgets its key. */
-    private static final long MOST_AGE_NANOS = Duration.ofSeconds(30).toNanos();
+    private static final long MAX_AGE_NANOS = Duration.ofSeconds(30).toNanos();
 
     /** The time in which the messages that have waited during a long pause of this process are read and dropped. */
     private static final long DRAIN_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** The number of lost races after which a node asks the others to wait. The one next to the leader would always win. */
-    private static final int MOST_LOSSES = 3;
+    private static final int MAX_LOSSES = 3;
 
     private static final Duration YIELD = Duration.ofMillis(500);
 
@@ -165,8 +165,8 @@ final class HistorySequencer {
         Lane known = lanes.get(room);
         Lane lane = known == null ? new Lane(room, message.sinceNanos()) : known;
         // After a long pause, the publisher may have stored the message through another node.
-        boolean isStale = message.sinceNanos() - lastTick > MOST_AGE_NANOS || message.sinceNanos() - drainedAt < 0;
-        if (isStale || lane.backlog.bytes() + message.bytes() > (MOST_WAITING_BYTES - waitingBytes) / 2) {
+        boolean isStale = message.sinceNanos() - lastTick > MAX_AGE_NANOS || message.sinceNanos() - drainedAt < 0;
+        if (isStale || lane.backlog.bytes() + message.bytes() > (MAX_WAITING_BYTES - waitingBytes) / 2) {
             return;
         }
         lane.backlog.add(message);
@@ -197,7 +197,7 @@ final class HistorySequencer {
 
     private void countRace(Lane lane, boolean isLost) {
         lane.losses += isLost ? 1 : 0;
-        if (lane.losses >= MOST_LOSSES) {
+        if (lane.losses >= MAX_LOSSES) {
             publisher.publish(SharedSubjects.TURN + lane.room, null, new Headers(), new byte[isLost ? 1 : 0]);
         }
         lane.losses = isLost ? lane.losses : 0;
@@ -235,7 +235,7 @@ final class HistorySequencer {
     /** Repeats the writes that were refused or not answered. Their keys and the expected record make that safe. */
     synchronized void tick() {
         long now = nanoTime.getAsLong();
-        drainedAt = now - lastTick > MOST_AGE_NANOS ? now + DRAIN_NANOS : drainedAt;
+        drainedAt = now - lastTick > MAX_AGE_NANOS ? now + DRAIN_NANOS : drainedAt;
         lastTick = now;
         yielded.values().removeIf(Deadline::hasPassed);
         new LinkedHashMap<>(flights).forEach((subject, flight) -> {
@@ -259,7 +259,7 @@ final class HistorySequencer {
     private synchronized Optional<SharedIndex.Known> prepare(Lane lane) {
         long now = nanoTime.getAsLong();
         boolean isFull = isRefused.test(lane.room);
-        lane.backlog.dropWhile(first -> isFull || now - first.sinceNanos() > MOST_AGE_NANOS);
+        lane.backlog.dropWhile(first -> isFull || now - first.sinceNanos() > MAX_AGE_NANOS);
         Optional<SharedIndex.Known> known =
                 index.find(lane.room).filter(room -> !room.head().equals(lane.doubted));
         if (known.isPresent()
@@ -274,7 +274,7 @@ final class HistorySequencer {
             heads.load(lane.room, outcome -> loaded(lane, now, outcome));
         } else if (known.get().isFlooding()
                 || known.get().head().isUnfinished()
-                || (yielded.containsKey(lane.room) && lane.losses < MOST_LOSSES)) {
+                || (yielded.containsKey(lane.room) && lane.losses < MAX_LOSSES)) {
             resting.put(lane.room, lane);
         } else {
             return known;

@@ -12,14 +12,14 @@ import java.util.function.Predicate;
 
 /** Finds records of shared histories by bisection. It remembers where the last searches and pages have ended. Thread-safe. */
 final class RecordSearch {
-    private static final int MOST_HISTORIES = 1_024;
-    private static final int MOST_MARKS = 16;
+    private static final int MAX_HISTORIES = 1_024;
+    private static final int MAX_MARKS = 16;
 
     private final ShardStreams streams;
 
     /** The marks by their origin, the least recently used history first. */
     @GuardedBy("this")
-    private final Map<Long, Set<RecordMark>> known = new LinkedHashMap<>(MOST_HISTORIES, 1, true);
+    private final Map<Long, Set<RecordMark>> known = new LinkedHashMap<>(MAX_HISTORIES, 1, true);
 
     RecordSearch(ShardStreams streams) {
         this.streams = streams;
@@ -90,8 +90,8 @@ final class RecordSearch {
         Set<RecordMark> marks = known.computeIfAbsent(mark.origin(), origin -> new LinkedHashSet<>());
         marks.remove(mark);
         marks.add(mark);
-        dropEldest(marks, MOST_MARKS);
-        dropEldest(known.keySet(), MOST_HISTORIES);
+        dropEldest(marks, MAX_MARKS);
+        dropEldest(known.keySet(), MAX_HISTORIES);
     }
 
     private static <T> void dropEldest(Set<T> entries, int most) {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Records that are appended to a room's history together, and only if its last record is still the expected one. Not thread-safe. */
 final class ShardWrite {
     /** A shard stores nothing else during a batch, and without a cluster it syncs each record. */
-    private static final int MOST_RECORDS = 64;
+    private static final int MAX_RECORDS = 64;
 
-    private static final int MOST_BYTES = 256 << 10;
+    private static final int MAX_BYTES = 256 << 10;
 
     private final SharedRoom room;
     private final RecordMark expected;
@@ -107,7 +107,7 @@ final class ShardWrite {
     }
 
     boolean isFull() {
-        return count() == MOST_RECORDS || bytes() >= MOST_BYTES;
+        return count() == MAX_RECORDS || bytes() >= MAX_BYTES;
     }
 
     /** Sends the records, as an atomic batch if there are several. */

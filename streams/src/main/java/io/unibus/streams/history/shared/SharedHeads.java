@@ -26,7 +26,7 @@ final class SharedHeads implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedHeads.class);
 
     private static final int THREADS = 8;
-    private static final int MOST_REMEMBERED = 20_000;
+    private static final int MAX_REMEMBERED = 20_000;
     private static final Duration LIMIT = Duration.ofSeconds(1);
 
     private final Store store;
@@ -147,7 +147,7 @@ final class SharedHeads implements AutoCloseable {
     }
 
     private static void remember(Set<RoomId> rooms, RoomId room) {
-        if (rooms.size() >= MOST_REMEMBERED) {
+        if (rooms.size() >= MAX_REMEMBERED) {
             rooms.clear();
         }
         rooms.add(room);

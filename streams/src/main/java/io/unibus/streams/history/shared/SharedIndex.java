@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedIndex {
     private static final long NEVER = Long.MAX_VALUE;
-    private static final long MOST_PURGE_DELAY = Duration.ofHours(1).toMillis();
+    private static final long MAX_PURGE_DELAY = Duration.ofHours(1).toMillis();
 
     /** A purge waits until this fraction of a room's age or size is past its limit, since each stops the shard. */
     private static final int PURGE_FRACTION = 16;
@@ -105,9 +105,7 @@ final class SharedIndex {
             if (!isDescribed || !isExact || head.isUnfinished()) {
                 return 1;
             }
-            return oldest == null
-                    ? NEVER
-                    : oldest.time() + maxAge + Math.min(MOST_PURGE_DELAY, maxAge / PURGE_FRACTION);
+            return oldest == null ? NEVER : oldest.time() + maxAge + Math.min(MAX_PURGE_DELAY, maxAge / PURGE_FRACTION);
         }
     }
 

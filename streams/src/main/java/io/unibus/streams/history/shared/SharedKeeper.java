@@ -47,9 +47,9 @@ final class SharedKeeper implements AutoCloseable {
     /** The time between two purges of a room, in which others get their turn. */
     private static final long REST_MILLIS = 250;
 
-    private static final Duration IMPORT_PATIENCE = Duration.ofMinutes(1);
+    private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(1);
 
-    private record ImportProgress(RecordMark head, Deadline patience) {}
+    private record ImportProgress(RecordMark head, Deadline timeout) {}
 
     private final Map<RoomId, ImportProgress> imports = new ConcurrentHashMap<>();
     private final Store store;
@@ -193,9 +193,9 @@ final class SharedKeeper implements AutoCloseable {
     private void deleteIfAbandoned(SharedRoom room, RecordMark head, Deadline deadline) {
         ImportProgress seen = imports.merge(
                 room.id(),
-                new ImportProgress(head, Deadline.in(IMPORT_PATIENCE, nanoTime)),
+                new ImportProgress(head, Deadline.in(IMPORT_TIMEOUT, nanoTime)),
                 (earlier, now) -> earlier.head().equals(head) ? earlier : now);
-        if (seen.patience().hasPassed()) {
+        if (seen.timeout().hasPassed()) {
             streams.purge(room, head.sequence() + 1, deadline);
             log.warn(
                     "deleted the part of room {}'s history that an interrupted import had written: import it again",

@@ -23,20 +23,20 @@ import org.jspecify.annotations.Nullable;
 /** Reads shared histories within their limits. Each method throws {@link StreamUnavailableException} after its deadline. Thread-safe. */
 public final class SharedReader {
     /** Limits the sequences that one request spans. The shard stores nothing while it loads their blocks of 8 MB. */
-    private static final int MOST_SPANNED = 4_096;
+    private static final int MAX_SPANNED = 4_096;
 
     private static final int FIRST_COUNT = 16;
 
     /** The time of a request above which the next asks for fewer records. */
     private static final long SLOW_NANOS = Duration.ofMillis(50).toNanos();
 
-    private static final int MOST_COLD_READS = 2;
+    private static final int MAX_COLD_READS = 2;
 
     private final ShardStreams streams;
     private final RecordSearch search;
     private final LongSupplier nanoTime;
     private final IntToLongFunction clock;
-    private final Semaphore coldReads = new Semaphore(MOST_COLD_READS, /* fair= */ true);
+    private final Semaphore coldReads = new Semaphore(MAX_COLD_READS, /* fair= */ true);
 
     /** @param clock returns the time of a shard, in milliseconds since 1970 */
     public SharedReader(ShardStreams streams, LongSupplier nanoTime, IntToLongFunction clock) {
@@ -142,7 +142,7 @@ public final class SharedReader {
                 RecordMark first, int count, long bytes, List<StreamRecord> records, Deadline deadline) {
             RecordMark head = Objects.requireNonNull(extent).head();
             long left = Math.max(1, head.position() - first.position() + 1);
-            long mostAtOnce = Math.max(1, MOST_SPANNED / Math.max(1, (head.sequence() - first.sequence()) / left));
+            long mostAtOnce = Math.max(1, MAX_SPANNED / Math.max(1, (head.sequence() - first.sequence()) / left));
             boolean isCold = mostAtOnce < FIRST_COUNT && left > FIRST_COUNT;
             boolean hasPermit = isCold && awaitPermit();
             wasTurnedAway = isCold && !hasPermit;

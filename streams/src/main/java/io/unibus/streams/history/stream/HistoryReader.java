@@ -18,13 +18,13 @@ import java.util.function.LongSupplier;
  */
 public final class HistoryReader {
     /** The most records in a page. */
-    public static final int MOST_RECORDS = 1_000;
+    public static final int MAX_RECORDS = 1_000;
     /** Limits the bytes of messages in a page, unless a single message is larger. */
-    public static final long MOST_BYTES = 4L << 20;
+    public static final long MAX_BYTES = 4L << 20;
     /** Avoids reading records one by one when many are withheld. */
     private static final int LEAST_BATCH = 64;
     /** Limits the batches that are read for one page, even if all their records are withheld. */
-    private static final int MOST_BATCHES = 16;
+    private static final int MAX_BATCHES = 16;
 
     private static final long PAUSE_MILLIS = 10;
     /** The number of times in a row that the leader must lack a message; a new one may not have applied all yet. */
@@ -110,10 +110,10 @@ public final class HistoryReader {
         }
 
         private void fill() {
-            for (int batches = 0; !isDone() && batches < MOST_BATCHES; ) {
+            for (int batches = 0; !isDone() && batches < MAX_BATCHES; ) {
                 long before = next;
-                addBatch(messages.batch(
-                        next, Math.max(count - records.size(), LEAST_BATCH), MOST_BYTES, attemptLimit()));
+                addBatch(
+                        messages.batch(next, Math.max(count - records.size(), LEAST_BATCH), MAX_BYTES, attemptLimit()));
                 if (next > before) {
                     batches++;
                 } else if (!full) {
@@ -146,7 +146,7 @@ public final class HistoryReader {
         }
 
         private boolean accept(StreamRecord record) {
-            boolean fits = records.isEmpty() || bytes + record.data().length <= MOST_BYTES;
+            boolean fits = records.isEmpty() || bytes + record.data().length <= MAX_BYTES;
             RecordVisibility.Verdict verdict = fits ? visibility.of(record) : RecordVisibility.Verdict.NEXT_PAGE;
             if (verdict == RecordVisibility.Verdict.NEXT_PAGE) {
                 full = true;

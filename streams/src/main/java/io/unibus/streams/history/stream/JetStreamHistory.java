@@ -70,7 +70,7 @@ public final class JetStreamHistory implements HistoryStreams {
                 .maxAge(policy.maxAge())
                 .maxBytes(policy.maxBytes())
                 // max_payload does not limit the server's own reports, which a member can order with Nats-Trace-Dest.
-                .maximumMessageSize(Math.toIntExact(HistoryReader.MOST_BYTES))
+                .maximumMessageSize(Math.toIntExact(HistoryReader.MAX_BYTES))
                 .duplicateWindow(DUPLICATE_WINDOW.compareTo(policy.maxAge()) < 0 ? DUPLICATE_WINDOW : policy.maxAge())
                 .allowDirect(true)
                 .denyDelete(true)

@@ -37,9 +37,9 @@ public final class HistoryExport implements AutoCloseable {
 
     private boolean hasFiles;
 
-    private HistoryExport(ConnectionSource account, Duration patience) {
-        this.streams = new TransferStreams(account, HistorySubjects.DIRECT, patience);
-        this.shared = new SharedCopies(account, streams, patience);
+    private HistoryExport(ConnectionSource account, Duration timeout) {
+        this.streams = new TransferStreams(account, HistorySubjects.DIRECT, timeout);
+        this.shared = new SharedCopies(account, streams, timeout);
     }
 
     /**
@@ -50,11 +50,11 @@ public final class HistoryExport implements AutoCloseable {
      * @param scratch the directory for temporary copies of the queues; empty if messages are only counted
      */
     public static HistoryExport begin(ConnectionSource account, Optional<Path> scratch) {
-        return begin(account, scratch, TransferStreams.PATIENCE);
+        return begin(account, scratch, TransferStreams.TIMEOUT);
     }
 
-    static HistoryExport begin(ConnectionSource account, Optional<Path> scratch, Duration patience) {
-        HistoryExport export = new HistoryExport(account, patience);
+    static HistoryExport begin(ConnectionSource account, Optional<Path> scratch, Duration timeout) {
+        HistoryExport export = new HistoryExport(account, timeout);
         // One by one: the list of all streams silently leaves out those without a leader.
         Set<String> names = export.streams.names();
         export.hasFiles = names.contains(StreamNames.FILE_RECORDS);

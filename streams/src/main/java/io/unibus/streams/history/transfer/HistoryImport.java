@@ -32,7 +32,7 @@ import java.util.function.BiConsumer;
  */
 public final class HistoryImport {
     /** The nodes create the missing stream of a room too, every few seconds, and may be first. */
-    private static final int MOST_ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final TransferStreams streams;
     private final SharedCopies shared;
@@ -78,8 +78,8 @@ public final class HistoryImport {
     private record Verified(long last, Counts counts) {}
 
     public HistoryImport(Target target, ProgressListener progress) {
-        this.streams = new TransferStreams(target.account(), target.subjects(), TransferStreams.PATIENCE);
-        this.shared = new SharedCopies(target.account(), streams, TransferStreams.PATIENCE);
+        this.streams = new TransferStreams(target.account(), target.subjects(), TransferStreams.TIMEOUT);
+        this.shared = new SharedCopies(target.account(), streams, TransferStreams.TIMEOUT);
         this.target = target;
         this.progress = progress;
     }
@@ -107,7 +107,7 @@ public final class HistoryImport {
         failures.clear();
         List<SnapshotHistory> lacking = plan(source);
         for (int attempt = 0; !lacking.isEmpty(); attempt++) {
-            if (attempt == MOST_ATTEMPTS) {
+            if (attempt == MAX_ATTEMPTS) {
                 lacking.forEach(history ->
                         fail(history.room(), changedMeanwhile(history.room(), "is created by others again and again")));
                 break;

@@ -28,7 +28,7 @@ import java.util.Optional;
  * Trimming follows behind the copying, so that the log does not stay full. Used by one thread, which closes it.
  */
 final class QueueCopy implements AutoCloseable {
-    private static final int MOST_ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     private final RoomId room;
     private final TransferStreams streams;
@@ -65,7 +65,7 @@ final class QueueCopy implements AutoCloseable {
                     copy.close();
                     throw e;
                 }
-                if (copy.flaw.isEmpty() || attempt == MOST_ATTEMPTS) {
+                if (copy.flaw.isEmpty() || attempt == MAX_ATTEMPTS) {
                     return copy;
                 }
                 copy.close();
@@ -137,7 +137,7 @@ final class QueueCopy implements AutoCloseable {
 
     private void copyKept(PinSet pins, long base) throws IOException {
         QueueFrames frames = streams.frames(room);
-        List<Long> wanted = pins.next(0, base, FramePage.MOST_POSITIONS);
+        List<Long> wanted = pins.next(0, base, FramePage.MAX_POSITIONS);
         while (!wanted.isEmpty()) {
             hold.renew();
             FramePage page = frames.kept(wanted);
@@ -147,7 +147,7 @@ final class QueueCopy implements AutoCloseable {
             page.firstGone(wanted)
                     .ifPresent(
                             position -> note("the frame at position " + position + ", which a job needs, is missing"));
-            wanted = pins.next(page.through(), base, FramePage.MOST_POSITIONS);
+            wanted = pins.next(page.through(), base, FramePage.MAX_POSITIONS);
         }
     }
 

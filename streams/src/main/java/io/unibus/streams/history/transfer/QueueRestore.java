@@ -40,7 +40,7 @@ final class QueueRestore {
 
     private static Map<String, byte[]> nextBatch(HistorySource.Messages source) {
         Map<String, byte[]> batch = new LinkedHashMap<>();
-        for (long bytes = 0; bytes < BATCH_BYTES && batch.size() < FramePage.MOST_POSITIONS; ) {
+        for (long bytes = 0; bytes < BATCH_BYTES && batch.size() < FramePage.MAX_POSITIONS; ) {
             Optional<QueueEntry> entry = source.nextEntry();
             if (entry.isEmpty()) {
                 break;

@@ -30,13 +30,13 @@ final class SharedCopies implements HistoryCopies {
     private final TransferStreams transfer;
     private final ShardStreams streams;
     private final SharedReader reader;
-    private final Duration patience;
+    private final Duration timeout;
     private final Map<RoomId, Placed> rooms = new HashMap<>();
 
     /** The shards that were written since their replicas were last awaited. */
     private final Set<Integer> written = new HashSet<>();
 
-    /** The reasons why shards do not answer. Their other rooms fail at once, or each would use up the patience. */
+    /** The reasons why shards do not answer. Their other rooms fail at once, or each would use up the timeout. */
     private final Map<Integer, String> silent = new HashMap<>();
 
     /** The last sequences of the shards when an export began. */
@@ -47,11 +47,11 @@ final class SharedCopies implements HistoryCopies {
 
     private record Placed(SharedRoom room, HistoryPolicy policy) {}
 
-    SharedCopies(ConnectionSource account, TransferStreams transfer, Duration patience) {
+    SharedCopies(ConnectionSource account, TransferStreams transfer, Duration timeout) {
         this.transfer = transfer;
         this.streams = new ShardStreams(account, System::nanoTime);
         this.reader = new SharedReader(streams, System::nanoTime, this::millis);
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** Makes a room known to the other methods. */
@@ -71,7 +71,7 @@ final class SharedCopies implements HistoryCopies {
     private Optional<Long> lastSequence(int shard) {
         try { // After one failure, elections have had their time.
             return Optional.of(streams.lastSequence(
-                    shard, Deadline.in(silent.isEmpty() ? patience : Duration.ofSeconds(1), System::nanoTime)));
+                    shard, Deadline.in(silent.isEmpty() ? timeout : Duration.ofSeconds(1), System::nanoTime)));
         } catch (StreamUnavailableException e) {
             silent.put(shard, String.valueOf(e.getMessage()));
             return Optional.empty();
@@ -183,6 +183,6 @@ final class SharedCopies implements HistoryCopies {
     }
 
     private Deadline deadline() {
-        return Deadline.in(patience, System::nanoTime);
+        return Deadline.in(timeout, System::nanoTime);
     }
 }

@@ -40,12 +40,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The streams of histories as exports and imports use them: whole, and with the patience of a batch job. Every method throws
+ * The streams of histories as exports and imports use them: whole, and with the timeout of a batch job. Every method throws
  * {@link StoreUnavailableException} when the servers do not answer or refuse. Not thread-safe.
  */
 final class TransferStreams implements HistoryCopies {
     /** Longer than an election, and than the time after which a server gives up a restore whose client has died. */
-    static final Duration PATIENCE = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
@@ -53,20 +53,20 @@ final class TransferStreams implements HistoryCopies {
     private final JetStreamClient client;
     private final JetStreamHistory streams;
     private final HistoryReader reader;
-    private final Duration patience;
+    private final Duration timeout;
 
     /** @param subjects those of restored streams, unless a stream has {@link HistorySubjects#ONE_WAY} already */
-    TransferStreams(ConnectionSource account, HistorySubjects subjects, Duration patience) {
-        this.patience = patience;
+    TransferStreams(ConnectionSource account, HistorySubjects subjects, Duration timeout) {
+        this.timeout = timeout;
         this.account = account;
         this.client = new JetStreamClient(account, System::nanoTime);
         this.streams = new JetStreamHistory(account, () -> subjects, System::nanoTime);
-        this.reader = new HistoryReader(streams, System::nanoTime, patience);
+        this.reader = new HistoryReader(streams, System::nanoTime, timeout);
     }
 
     Set<String> names() {
         return explaining(
-                "the histories cannot be listed", () -> StreamRetry.until(deadline(), () -> client.names(patience)));
+                "the histories cannot be listed", () -> StreamRetry.until(deadline(), () -> client.names(timeout)));
     }
 
     @Override
@@ -183,7 +183,7 @@ final class TransferStreams implements HistoryCopies {
         private RecordPage readPage() {
             try {
                 return reader.read(
-                        stored, through, HistoryReader.MOST_RECORDS, record -> RecordVisibility.Verdict.SHOWN);
+                        stored, through, HistoryReader.MAX_RECORDS, record -> RecordVisibility.Verdict.SHOWN);
             } catch (HistoryMissingException e) {
                 return new RecordPage(HistoryRange.EMPTY, through, List.of());
             }
@@ -205,7 +205,7 @@ final class TransferStreams implements HistoryCopies {
     }
 
     QueueStream queue(RoomId room) {
-        return streams.queue(room, () -> patience);
+        return streams.queue(room, () -> timeout);
     }
 
     QueueFrames frames(RoomId room) {
@@ -221,15 +221,15 @@ final class TransferStreams implements HistoryCopies {
 
     /** Replaces the second stream of a queue. */
     private void restoreEntries(RoomId room, HistorySource.Messages source, int replicas) {
-        streams.delete(StreamNames.ofQueue(room), patience);
-        Creation.withMajorityOf(replicas, count -> streams.createQueue(room, count, patience));
+        streams.delete(StreamNames.ofQueue(room), timeout);
+        Creation.withMajorityOf(replicas, count -> streams.createQueue(room, count, timeout));
         QueueRestore.write(source, queue(room));
     }
 
     @Override
     public void delete(RoomId room) {
         explaining(failureOf(room), () -> {
-            streams.delete(BusSubjects.historyStream(room), patience);
+            streams.delete(BusSubjects.historyStream(room), timeout);
             return room;
         });
     }
@@ -254,12 +254,12 @@ final class TransferStreams implements HistoryCopies {
         HistorySource.Messages messages = () -> nextRestorable(all);
         Optional<SnapshotMessage> head = messages.next();
         long first = head.map(SnapshotMessage::position).orElse(history.last() + 1);
-        HistorySubjects subjects = streams.newSubjects(patience);
+        HistorySubjects subjects = streams.newSubjects(timeout);
         return Creation.withMajorityOf(replicas, count -> {
             StreamConfiguration stream = history.isQueue()
                     ? JetStreamHistory.logConfiguration(subjects, history.room(), history.policy(), first, count)
                     : JetStreamHistory.configuration(subjects, history.room(), history.policy(), first, count);
-            return new StreamRestore(account.connection(), stream, patience).run(history, head, messages);
+            return new StreamRestore(account.connection(), stream, timeout).run(history, head, messages);
         });
     }
 
@@ -272,7 +272,7 @@ final class TransferStreams implements HistoryCopies {
     }
 
     private Deadline deadline() {
-        return Deadline.in(patience, System::nanoTime);
+        return Deadline.in(timeout, System::nanoTime);
     }
 
     private static void pause(Deadline deadline, RoomId room, String problem) {

@@ -44,7 +44,7 @@ final class QueueAllowanceTest {
         List<Long> positions =
                 catalog.checkpoints().stream().map(Checkpoint::position).toList();
         assertThat(positions)
-                .hasSize(QueueAllowance.MOST_CHECKPOINTS)
+                .hasSize(QueueAllowance.MAX_CHECKPOINTS)
                 .startsWith(1L)
                 .endsWith(999L, 1_000L);
         for (int i = 1; i < positions.size(); i++) {

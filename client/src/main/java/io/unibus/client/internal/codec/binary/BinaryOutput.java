@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /** Writes the values of which batches, states and the descriptions of files consist. Not thread-safe. */
 public final class BinaryOutput {
-    private static final int MOST_NUMBER_BYTES = 8;
+    private static final int MAX_NUMBER_BYTES = 8;
 
     private ByteBuffer written = ByteBuffer.allocate(128);
 
@@ -21,7 +21,7 @@ public final class BinaryOutput {
     }
 
     public BinaryOutput number(long value) {
-        ByteBuffer target = withSpace(MOST_NUMBER_BYTES);
+        ByteBuffer target = withSpace(MAX_NUMBER_BYTES);
         long rest = value;
         for (; rest > 0x7f; rest >>>= 7) {
             target.put((byte) (rest | 0x80));

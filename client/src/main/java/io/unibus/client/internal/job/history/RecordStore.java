@@ -30,7 +30,7 @@ import java.util.function.Function;
  * so that a history may be larger than the heap. Thread-safe.
  */
 final class RecordStore {
-    private static final int MOST_KEPT_BYTES = 8 << 20;
+    private static final int MAX_KEPT_BYTES = 8 << 20;
     private static final int RECORD_OVERHEAD = 256;
     private static final int TICKET_BITS = 53;
 
@@ -98,7 +98,7 @@ final class RecordStore {
         if (!(record instanceof JobRecord.Claim) && kept.putIfAbsent(origin, entry) == null) {
             keptBytes += entry.size();
         }
-        for (Iterator<Kept> oldest = kept.values().iterator(); keptBytes > MOST_KEPT_BYTES; oldest.remove()) {
+        for (Iterator<Kept> oldest = kept.values().iterator(); keptBytes > MAX_KEPT_BYTES; oldest.remove()) {
             keptBytes -= oldest.next().size();
         }
     }

@@ -185,7 +185,7 @@ public final class RoomJobs implements JobEngine {
         Optional<JobEntry.Key> key =
                 request.key().map(name -> new JobEntry.Key(parts.signer().endpoint(), request.service(), name));
         if (key.flatMap(this::submissionOf).isEmpty() && (key.isPresent() || !isCurrent())) {
-            history.awaitEnd(BoundedWaits.PATIENCE);
+            history.awaitEnd(BoundedWaits.TIMEOUT);
         }
         CompletableFuture<JobEntry> own = new CompletableFuture<>();
         Optional<CompletableFuture<JobEntry>> earlier = submitOnce(request, key, own);
@@ -277,7 +277,7 @@ public final class RoomJobs implements JobEngine {
     @Override
     public Optional<JobHandle> find(String id) {
         if (!isCurrent() || findRead(id).isEmpty()) {
-            history.awaitEnd(BoundedWaits.PATIENCE);
+            history.awaitEnd(BoundedWaits.TIMEOUT);
         }
         return findRead(id).map(job -> results.handleOf(job, false));
     }
@@ -290,7 +290,7 @@ public final class RoomJobs implements JobEngine {
 
     @Override
     public List<JobInfo> list() {
-        history.awaitEnd(BoundedWaits.PATIENCE);
+        history.awaitEnd(BoundedWaits.TIMEOUT);
         synchronized (ledger) {
             return ledger.all().stream().map(JobEntry::info).toList();
         }

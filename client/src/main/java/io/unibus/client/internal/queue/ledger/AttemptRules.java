@@ -68,7 +68,7 @@ final class AttemptRules {
     }
 
     private RecordVerdict step(LedgerJob job, LedgerJob.Step step) {
-        if (job.step(step.name()).isPresent() || job.steps.size() >= QueueLimits.MOST_STEPS) {
+        if (job.step(step.name()).isPresent() || job.steps.size() >= QueueLimits.MAX_STEPS) {
             return RecordVerdict.IGNORED;
         }
         if (!state.space.fits(QueueSpace.FOR_STEPS, step.weight(), state.position, charge)) {

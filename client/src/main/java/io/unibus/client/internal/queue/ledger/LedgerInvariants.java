@@ -64,7 +64,7 @@ final class LedgerInvariants {
         state.services.forEach(
                 (name, service) -> check(service.jobs == jobs.getOrDefault(name, 0), "a service miscounts its jobs"));
         check(state.done.size() <= state.sizes.doneJobs(), "too many done jobs are kept");
-        check(state.cuts.size() <= QueueLedger.MOST_CUTS, "too many cuts are kept");
+        check(state.cuts.size() <= QueueLedger.MAX_CUTS, "too many cuts are kept");
     }
 
     private void checkSpace() {

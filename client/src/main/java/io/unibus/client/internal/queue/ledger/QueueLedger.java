@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /** Decides which batches of a log count, applies them, and makes the cuts. */
 public final class QueueLedger {
-    static final int MOST_CUTS = 16;
+    static final int MAX_CUTS = 16;
 
     /** More than a stream stores beside a frame. */
     private static final int FRAME_OVERHEAD = 256;
@@ -135,7 +135,7 @@ public final class QueueLedger {
     }
 
     private LedgerSnapshot cut(byte[] frame) {
-        while (state.cuts.size() >= MOST_CUTS) {
+        while (state.cuts.size() >= MAX_CUTS) {
             state.cuts.remove();
         }
         // A repeat of such a writer's batch names a cut that no longer counts.

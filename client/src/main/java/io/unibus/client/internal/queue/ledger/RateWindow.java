@@ -9,7 +9,7 @@ final class RateWindow {
     private static final int RESOLUTION = 64;
 
     /** Twice what one period needs. Only takes with ever longer periods reach it. */
-    static final int MOST_ENTRIES = 2 * RESOLUTION;
+    static final int MAX_ENTRIES = 2 * RESOLUTION;
 
     /** The most that two clocks differ which a node accepts, in milliseconds. */
     private static final long CLOCK_SPREAD = 60_000;
@@ -32,7 +32,7 @@ final class RateWindow {
             return;
         }
         long end = endOf(take, now);
-        boolean joinsLast = !entries.isEmpty() && (lastEnd() >= end || entries.size() == MOST_ENTRIES);
+        boolean joinsLast = !entries.isEmpty() && (lastEnd() >= end || entries.size() == MAX_ENTRIES);
         Entry last = joinsLast ? entries.removeLast() : new Entry(end, 0);
         entries.add(new Entry(Math.max(end, last.end()), last.count() + taken));
     }

@@ -72,7 +72,7 @@ final class StateDecoder {
         boolean ascends = state.cuts.isEmpty() || state.lastCut().position() < cut.position();
         state.cuts.add(cut);
         require(
-                ascends && cut.position() < state.position && state.cuts.size() < QueueLedger.MOST_CUTS,
+                ascends && cut.position() < state.position && state.cuts.size() < QueueLedger.MAX_CUTS,
                 "its cuts are too many or out of order");
     }
 
@@ -103,8 +103,8 @@ final class StateDecoder {
         service.failedTotal = in.number();
         service.cancelledTotal = in.number();
         service.lastEnded = in.time();
-        for (int left = in.count(RateWindow.MOST_ENTRIES); left > 0; left--) {
-            service.rate.entries.add(new RateWindow.Entry(in.number(), in.count(QueueLimits.MOST_RATE)));
+        for (int left = in.count(RateWindow.MAX_ENTRIES); left > 0; left--) {
+            service.rate.entries.add(new RateWindow.Entry(in.number(), in.count(QueueLimits.MAX_RATE)));
         }
     }
 

@@ -158,7 +158,7 @@ public final class FrameCache implements LedgerObserver {
             Set<Long> positions = new TreeSet<>();
             long bytes = 0;
             for (long position : wanted) {
-                if (bytes < FETCH_BYTES && positions.size() < QueueStorage.MOST_FRAMES && positions.add(position)) {
+                if (bytes < FETCH_BYTES && positions.size() < QueueStorage.MAX_FRAMES && positions.add(position)) {
                     int charge = live.state().space().chargeOf(position);
                     bytes += charge == 0 ? FETCH_BYTES : charge;
                 }

@@ -7,11 +7,11 @@ import java.time.Duration;
 /** The stored files that live as long as a queue's ledger names them. Each method blocks, and can be interrupted. */
 public interface HeldFiles {
 
-    /** Stores a content, and returns the id of its file. Gives up when no node has answered for the patience. */
-    String hold(JobContent content, Duration patience);
+    /** Stores a content, and returns the id of its file. Gives up when no node has answered for the timeout. */
+    String hold(JobContent content, Duration timeout);
 
     /** Opens a file, which must have the size that its record states. */
-    InputStream open(String id, long size, Duration patience);
+    InputStream open(String id, long size, Duration timeout);
 
     /** Tells the node the position from which checkpoints decide about the file. */
     void attach(String id, long position);

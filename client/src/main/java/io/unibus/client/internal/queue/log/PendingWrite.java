@@ -39,11 +39,11 @@ public final class PendingWrite {
      */
     public boolean offer(QueueRecord record, int mostBytes) {
         byte[] encoded = QueueRecordCodec.encode(record);
-        if (encoded.length > QueueBatch.MOST_RECORD_BYTES) {
+        if (encoded.length > QueueBatch.MAX_RECORD_BYTES) {
             throw new MalformedException(
                     "job", "its content and its headers have more than 900 KiB together: shorten either");
         }
-        if (!records.isEmpty() && (size + encoded.length > mostBytes || records.size() == QueueBatch.MOST_RECORDS)) {
+        if (!records.isEmpty() && (size + encoded.length > mostBytes || records.size() == QueueBatch.MAX_RECORDS)) {
             return false;
         }
         records.add(encoded);

@@ -52,24 +52,24 @@ public final class QueueFiles implements LedgerObserver {
     }
 
     /** Returns a content as a record holds it. A large one is uploaded first, and the record gets its id and its size. */
-    public QueueContent store(JobContent content, Duration patience) {
+    public QueueContent store(JobContent content, Duration timeout) {
         if (!needsFile(content)) {
             return new QueueContent(content.type(), content.bytes());
         }
         return new QueueContent(
                 content.type(),
                 new BinaryOutput().number(content.size()).toBytes(),
-                Optional.of(BinaryId.parse(host.files().hold(content, patience))));
+                Optional.of(BinaryId.parse(host.files().hold(content, timeout))));
     }
 
     /** Returns the content of a record for the program, without reading its file yet. */
-    public JobContent contentOf(QueueContent content, Duration patience) {
+    public JobContent contentOf(QueueContent content, Duration timeout) {
         if (content.file().isEmpty()) {
             return JobContent.of(content.type(), content.bytes());
         }
         String id = content.file().get().toString();
         long size = new BinaryInput(ByteBuffer.wrap(content.bytes())).number();
-        return JobContent.stored(content.type(), size, id, () -> host.files().open(id, size, patience));
+        return JobContent.stored(content.type(), size, id, () -> host.files().open(id, size, timeout));
     }
 
     /** Deletes the file of a content that no record with an effect names. Never blocks. */

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * node for a link or a key throws {@link ClientException}. Thread-safe; closed by its queue.
  */
 public final class QueueFrameOpener implements AutoCloseable {
-    private static final int MOST_OPENERS = 1_024;
+    private static final int MAX_OPENERS = 1_024;
 
     private record Session(Epoch epoch, Endpoint sender, FrameSession session) {}
 
@@ -109,7 +109,7 @@ public final class QueueFrameOpener implements AutoCloseable {
 
     private synchronized OpenedFrame open(SealedFrame frame, EpochFrameKey key) throws FrameRefusedException {
         FrameHeader header = frame.header();
-        if (openers.size() > MOST_OPENERS) {
+        if (openers.size() > MAX_OPENERS) {
             Iterator<FrameOpener> oldest = openers.values().iterator();
             oldest.next().close();
             oldest.remove();

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueueReader implements LaneFollower {
     /** The size of delivered frames that wait, beyond which further ones are read from the log. */
-    private static final int MOST_WAITING_BYTES = 4 << 20;
+    private static final int MAX_WAITING_BYTES = 4 << 20;
 
     private static final int FRAME_OVERHEAD = 128;
 
@@ -125,7 +125,7 @@ public final class QueueReader implements LaneFollower {
                         message.bytes()),
                 runtime.nanoTime());
         synchronized (this) {
-            if (state != State.DISCONNECTED && waitingBytes + next.size() <= MOST_WAITING_BYTES) {
+            if (state != State.DISCONNECTED && waitingBytes + next.size() <= MAX_WAITING_BYTES) {
                 delivered.add(next);
                 waitingBytes += next.size();
             } else {
@@ -314,7 +314,7 @@ public final class QueueReader implements LaneFollower {
     }
 
     private void allowForLateNode() {
-        if (lateAnswers++ < HistoryPages.MOST_LATE_ANSWERS) {
+        if (lateAnswers++ < HistoryPages.MAX_LATE_ANSWERS) {
             throw new UnreachableException("the node does not know the end of the queue yet");
         }
     }

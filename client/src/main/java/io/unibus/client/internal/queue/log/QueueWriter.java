@@ -237,7 +237,7 @@ public final class QueueWriter implements LedgerObserver {
         for (PendingWrite next = waiting.peek(); next != null; next = waiting.peek()) {
             limit = next.pins ? sharedBytes() : limit;
             if (records > 0
-                    && (bytes + next.size() > limit || records + next.records.size() > QueueBatch.MOST_RECORDS)) {
+                    && (bytes + next.size() > limit || records + next.records.size() > QueueBatch.MAX_RECORDS)) {
                 break;
             }
             bytes += next.size();
@@ -248,7 +248,7 @@ public final class QueueWriter implements LedgerObserver {
         for (QueueRecord.Take take : takes.map(TakeSource::takes).orElse(List.of())) {
             PendingWrite next = PendingWrite.of(take);
             bytes += next.size();
-            if (bytes <= QueueBatch.MOST_RECORD_BYTES && ++records <= QueueBatch.MOST_RECORDS) {
+            if (bytes <= QueueBatch.MAX_RECORD_BYTES && ++records <= QueueBatch.MAX_RECORDS) {
                 writes.add(next);
             }
         }

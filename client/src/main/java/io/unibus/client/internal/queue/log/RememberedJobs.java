@@ -11,7 +11,7 @@ import java.util.Optional;
 /** Ended jobs by their ids, oldest first, within a limit of memory. Not thread-safe. */
 final class RememberedJobs {
     /** About 20,000 jobs without steps and errors. */
-    private static final long MOST_WEIGHT = 2 << 20;
+    private static final long MAX_WEIGHT = 2 << 20;
 
     private final Map<BinaryId, LedgerJob> jobs = new LinkedHashMap<>();
     private long weight;
@@ -21,7 +21,7 @@ final class RememberedJobs {
     Optional<LedgerJob> add(LedgerJob job) {
         weight += jobs.putIfAbsent(job.id(), job) == null ? job.wholeWeight() : 0;
         LedgerJob displaced = null;
-        for (Iterator<LedgerJob> oldest = jobs.values().iterator(); weight > MOST_WEIGHT; oldest.remove()) {
+        for (Iterator<LedgerJob> oldest = jobs.values().iterator(); weight > MAX_WEIGHT; oldest.remove()) {
             displaced = oldest.next();
             isComplete = false;
             weight -= displaced.wholeWeight();
@@ -31,7 +31,7 @@ final class RememberedJobs {
 
     /** Returns whether jobs of that weight would displace half of all. */
     static boolean isHalf(long weight) {
-        return weight > MOST_WEIGHT / 2;
+        return weight > MAX_WEIGHT / 2;
     }
 
     /** Returns whether no job was displaced. */

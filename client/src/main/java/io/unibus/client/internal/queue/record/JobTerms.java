@@ -28,14 +28,14 @@ public record JobTerms(String service, long leaseMillis, int attempts, int prior
     /** Reads the values after the service. */
     public static JobTerms read(String service, BinaryInput in) {
         return new JobTerms(
-                service, in.number(), in.count(), in.count() - QueueLimits.MOST_PRIORITY, in.text(), in.text());
+                service, in.number(), in.count(), in.count() - QueueLimits.MAX_PRIORITY, in.text(), in.text());
     }
 
     /** Writes the values after the service. */
     public void write(BinaryOutput out) {
         out.number(leaseMillis)
                 .number(attempts)
-                .number((long) priority + QueueLimits.MOST_PRIORITY)
+                .number((long) priority + QueueLimits.MAX_PRIORITY)
                 .text(key)
                 .text(group);
     }

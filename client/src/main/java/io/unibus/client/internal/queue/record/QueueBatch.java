@@ -26,10 +26,10 @@ public record QueueBatch(
         List<QueueRecord> records,
         List<BinaryId> ids) {
     public static final MessageType TYPE = new MessageType("unibus/queue");
-    public static final int MOST_RECORDS = 1_024;
+    public static final int MAX_RECORDS = 1_024;
 
     /** The size of the largest record that fits into a message with the other values of a batch. */
-    public static final int MOST_RECORD_BYTES = FrameMessage.MAX_BYTES - 64;
+    public static final int MAX_RECORD_BYTES = FrameMessage.MAX_BYTES - 64;
 
     /** Returns the message for records that {@link QueueRecordCodec} has encoded. */
     public static FrameMessage encode(WriterId writer, long number, QueueCut cut, List<byte[]> records) {
@@ -48,7 +48,7 @@ public record QueueBatch(
         long number = in.number();
         QueueCut cut = new QueueCut(in.number(), in.id());
         List<QueueRecord> records = new ArrayList<>();
-        for (int left = in.count(MOST_RECORDS); left > 0; left--) {
+        for (int left = in.count(MAX_RECORDS); left > 0; left--) {
             records.add(QueueRecordCodec.read(in));
         }
         in.requireEnd();

@@ -9,10 +9,10 @@ import java.time.Instant;
 
 /** The ranges of a queue's options. A method that requires something throws {@link MalformedException}, or returns its argument. */
 public final class QueueLimits {
-    public static final int MOST_STEPS = 1_000;
-    public static final int MOST_PROGRESS_BYTES = 256;
-    public static final int MOST_PRIORITY = 1_000_000;
-    public static final int MOST_RATE = 1_000_000;
+    public static final int MAX_STEPS = 1_000;
+    public static final int MAX_PROGRESS_BYTES = 256;
+    public static final int MAX_PRIORITY = 1_000_000;
+    public static final int MAX_RATE = 1_000_000;
 
     private static final Duration LONGEST = Duration.ofDays(3_650);
     private static final Duration SHORTEST = Duration.ofMillis(1);
@@ -51,14 +51,14 @@ public final class QueueLimits {
     }
 
     public static int requirePriority(int priority) {
-        if (priority < -MOST_PRIORITY || priority > MOST_PRIORITY) {
+        if (priority < -MAX_PRIORITY || priority > MAX_PRIORITY) {
             throw new MalformedException("priority", "a priority is from -1000000 to 1000000, not " + priority);
         }
         return priority;
     }
 
     public static int requireRate(int starts) {
-        if (starts < 1 || starts > MOST_RATE) {
+        if (starts < 1 || starts > MAX_RATE) {
             throw new MalformedException("rate-limit", "it allows 1 to 1000000 starts in its period, not " + starts);
         }
         return starts;
@@ -74,7 +74,7 @@ public final class QueueLimits {
     }
 
     public static String requireProgress(String text) {
-        if (text.getBytes(StandardCharsets.UTF_8).length > MOST_PROGRESS_BYTES) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > MAX_PROGRESS_BYTES) {
             throw new MalformedException("progress", "it has at most 256 bytes: store larger values as steps");
         }
         return text;

@@ -80,7 +80,7 @@ public final class QueueRecordCodec {
                         in.text(),
                         in.count(),
                         Set.copyOf(in.list(in::endpoint)),
-                        in.count(QueueLimits.MOST_RATE),
+                        in.count(QueueLimits.MAX_RATE),
                         in.number());
             case 3 -> new QueueRecord.Done(in.id(), in.number(), QueueContent.read(in));
             case 4 -> new QueueRecord.Fail(in.id(), in.number(), in.text(), in.text(), in.flag(), in.time());

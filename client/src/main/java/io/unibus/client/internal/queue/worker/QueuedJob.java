@@ -226,7 +226,7 @@ final class QueuedJob implements IncomingJob {
             }
             block(() -> log.host()
                     .runtime()
-                    .await(() -> live.isCurrent() || attempt.decided().isDone(), BoundedWaits.PATIENCE));
+                    .await(() -> live.isCurrent() || attempt.decided().isDone(), BoundedWaits.TIMEOUT));
         }
     }
 
@@ -236,7 +236,7 @@ final class QueuedJob implements IncomingJob {
                 job.id(), attempt.token, name, new QueueContent(type, HandlerRun.copyOfValue(bytes)));
         Optional<CallPart> stored = findStep(name);
         while (stored.isEmpty()) {
-            if (stepsSoFar().size() >= QueueLimits.MOST_STEPS) {
+            if (stepsSoFar().size() >= QueueLimits.MAX_STEPS) {
                 throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
             stored = write(step) ? Optional.of(partOf(step.value())) : findStep(name);

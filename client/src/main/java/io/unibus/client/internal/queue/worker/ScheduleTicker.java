@@ -21,7 +21,7 @@ import java.util.Optional;
 /** Writes the ticks of the schedules whose jobs this client would run. The ledger counts the first record of each. Thread-safe. */
 public final class ScheduleTicker implements LedgerObserver {
     /** The delay up to which a tick is late and not missed, in milliseconds. */
-    private static final long MOST_LATENESS = 5_000;
+    private static final long MAX_LATENESS = 5_000;
 
     /** The time after which a tick without effect is written again, as when the queue is full. */
     private static final long RETRY_DELAY = Duration.ofSeconds(10).toNanos();
@@ -84,7 +84,7 @@ public final class ScheduleTicker implements LedgerObserver {
     /** Returns the next tick that was not missed. */
     private long tickAfter(LedgerSchedule schedule) {
         long now = log.host().runtime().millis();
-        long from = now - schedule.next() > MOST_LATENESS ? now : schedule.next();
+        long from = now - schedule.next() > MAX_LATENESS ? now : schedule.next();
         return CronLine.parse(schedule.cron(), schedule.zone())
                 .after(Instant.ofEpochMilli(from))
                 .map(Instant::toEpochMilli)

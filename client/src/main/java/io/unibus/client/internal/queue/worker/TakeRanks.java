@@ -15,7 +15,7 @@ import java.util.Map;
 final class TakeRanks {
     private static final long STEP = Duration.ofMillis(20).toNanos();
     private static final int LAST_RANK = 10;
-    private static final int MOST_WORKERS = 256;
+    private static final int MAX_WORKERS = 256;
 
     private final WriterId self;
     private final LeaseClock clock;
@@ -32,7 +32,7 @@ final class TakeRanks {
 
     void took(WriterId worker, int taken, int slots) {
         free.remove(worker);
-        if (taken < slots && free.size() < MOST_WORKERS) {
+        if (taken < slots && free.size() < MAX_WORKERS) {
             free.put(worker, slots - taken);
         }
         if (taken > 0) {

@@ -4,7 +4,7 @@ import { definitions, heading, html, meter, quiet, sign, state } from './dom.js'
 import { counted, number, shortened, size } from './format.js';
 
 /** Keeps the card short: the list of rooms has the replicas of every history. */
-const MOST_HISTORIES = 2;
+const MAX_HISTORIES = 2;
 
 /** @param {Status} status */
 export function storageCard({ cluster, histories, files, store }) {
@@ -34,7 +34,7 @@ function replicaTable(cluster, histories, files) {
   /** @type {(group: Group) => Element[]} */
   const cells = (group) =>
     group.quorum ? names.map((name) => html('td', {}, replica(group, name))) : [across(state('critical', 'no quorum'))];
-  const worst = cluster.quorum ? (histories?.not_whole.slice(0, MOST_HISTORIES) ?? []) : [];
+  const worst = cluster.quorum ? (histories?.not_whole.slice(0, MAX_HISTORIES) ?? []) : [];
   const table = html(
     'table',
     {},
