@@ -176,8 +176,8 @@ public final class ServeCommand extends BusRoomCommand {
         if (signals.get() > 0 && !offered.awaitIdle(Duration.ZERO)) {
             DaemonThreads.start(
                     "message",
-                    () -> notices.tell(
-                            "finishing what runs, for at most " + grace.toSeconds() + " s; Ctrl-C cuts that short"));
+                    () -> notices.tell("finishing what runs, for at most "
+                            + grace.plusMillis(999).toSeconds() + " s; Ctrl-C cuts that short"));
             awaitIdle(offered);
             if (isQueue) {
                 handler.endGrace();

@@ -134,7 +134,8 @@ final class PortConnectCommand extends BusRoomCommand {
                     throw new FatalException(ExitCode.UNAVAILABLE, String.valueOf(e.getMessage()), e);
                 }
                 if (isFirst) {
-                    notices.tell("waiting up to " + timeout.toSeconds() + " s, since " + e.getMessage());
+                    notices.tell(
+                            "waiting up to " + timeout.plusMillis(999).toSeconds() + " s, since " + e.getMessage());
                 }
                 LockSupport.parkNanos(POLL.toNanos());
             }

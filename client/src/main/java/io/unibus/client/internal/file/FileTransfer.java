@@ -43,7 +43,7 @@ final class FileTransfer implements AutoCloseable {
     /** Makes a request on this thread. */
     <T> T ask(Function<HttpFileStorage, T> request) {
         try {
-            return retries.ask(() -> request.apply(room.storage()), this::requireRunning);
+            return retries.ask(() -> request.apply(room.storage()), () -> isClosed, this::requireRunning);
         } catch (ClientException e) {
             throw explain(e);
         }

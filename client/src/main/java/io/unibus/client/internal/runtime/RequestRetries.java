@@ -3,6 +3,7 @@ package io.unibus.client.internal.runtime;
 import io.unibus.client.ClientException;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Repeats a request on the calling thread while its failures are transient. Thread-safe. */
@@ -20,15 +21,16 @@ public final class RequestRetries {
 
     /** Returns the first answer, or throws the last failure. */
     public <T> T ask(Supplier<T> request) {
-        return ask(request, () -> {});
+        return ask(request, () -> false, () -> {});
     }
 
     /**
      * Asks like {@link #ask(Supplier)}, for a caller that can be stopped.
      *
+     * @param isStopped ends a pause early
      * @param requireRunning runs before each attempt, and throws to end them
      */
-    public <T> T ask(Supplier<T> request, Runnable requireRunning) {
+    public <T> T ask(Supplier<T> request, BooleanSupplier isStopped, Runnable requireRunning) {
         RetryBackoff backoff = new RetryBackoff(LONGEST_PAUSE, runtime::jitter);
         OptionalLong failingSince = OptionalLong.empty();
         while (true) {
@@ -44,7 +46,7 @@ public final class RequestRetries {
                     throw e;
                 }
             }
-            boolean unused = runtime.await(() -> false, backoff.next());
+            boolean unused = runtime.await(isStopped, backoff.next());
         }
     }
 }
