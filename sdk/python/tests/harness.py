@@ -19,7 +19,7 @@ from tests import ROOT
 from unibus.testing import TestBus
 
 LAUNCHER = Path(os.environ.get("SDK_TEST_UNIBUS", ROOT / "../../bin/unibus")).absolute()
-PATIENCE = 60
+TIMEOUT = 60
 
 _T = TypeVar("_T")
 _Test = TypeVar("_Test", bound=unittest.TestCase)
@@ -43,7 +43,7 @@ os.environ.update(
 )
 
 
-def run(coroutine: Coroutine[Any, Any, _T], seconds: float = PATIENCE) -> _T:
+def run(coroutine: Coroutine[Any, Any, _T], seconds: float = TIMEOUT) -> _T:
     return _loop.run_until_complete(asyncio.wait_for(coroutine, seconds))
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import unibus
-from tests.harness import PATIENCE, BusTest, asynchronous, run
+from tests.harness import TIMEOUT, BusTest, asynchronous, run
 from unibus.testing import FakeJob
 
 LARGE = b"abcdefg" * 2_500_000
@@ -54,7 +54,7 @@ class FilesTest(BusTest):
         result = await job.result()
         with self.fails("deadline"):
             await job.save_result(self.folder / "out", timeout=0.001)
-        await job.save_result(self.folder / "out", timeout=PATIENCE)
+        await job.save_result(self.folder / "out", timeout=TIMEOUT)
         self.assertTrue((self.folder / "out").read_bytes() == b"".join([chunk async for chunk in result.chunks()]) == LARGE)
         self.assertIn("size=17500000", repr(result))
         self.assertIn("data=b'small'", repr(await jobs[0].result()))
@@ -75,7 +75,7 @@ class FilesTest(BusTest):
 
         def source() -> Iterator[bytes]:
             loop.call_soon_threadsafe(has_run.set)
-            assert has_run.wait(PATIENCE)
+            assert has_run.wait(TIMEOUT)
             yield b"late"
 
         self.assertEqual((await (await self.alice.create_room()).files.put(source(), name="slow")).size, 4)

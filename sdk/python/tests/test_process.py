@@ -9,7 +9,7 @@ import unibus
 from tests import ROOT
 from tests.harness import (
     HOME,
-    PATIENCE,
+    TIMEOUT,
     BusTest,
     Test,
     asynchronous,
@@ -142,7 +142,7 @@ class EndTest(BusTest):
 
     def test_killed_reader_loses_nothing(self) -> None:
         kills = int(os.environ.get("SDK_TEST_KILLS", "3"))
-        run(self.kill_reader(kills), PATIENCE + 20 * kills)
+        run(self.kill_reader(kills), TIMEOUT + 20 * kills)
 
     async def kill_reader(self, kills: int) -> None:
         room, _ = await self.shared_room(history=True)

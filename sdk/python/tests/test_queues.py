@@ -7,7 +7,7 @@ from datetime import datetime, timezone
 
 import unibus
 from tests import killed_worker
-from tests.harness import PATIENCE, BusTest, asynchronous, eventually, program, run
+from tests.harness import TIMEOUT, BusTest, asynchronous, eventually, program, run
 
 HOUR = 3600
 
@@ -212,7 +212,7 @@ class QueueTest(BusTest):
             async with program(killed_worker.__file__, self.mine.id):
                 self.assertEqual((await job.result()).text, "55")
 
-        run(scenario(), 3 * PATIENCE)  # it starts six gateways
+        run(scenario(), 3 * TIMEOUT)  # it starts six gateways
 
     @asynchronous
     async def test_death_of_the_program_costs_an_attempt(self) -> None:

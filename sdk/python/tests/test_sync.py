@@ -12,7 +12,7 @@ from queue import SimpleQueue
 
 import unibus
 from tests import forking_server
-from tests.harness import PATIENCE, BusTest, Test, asynchronous, is_running, next_line, program, script
+from tests.harness import TIMEOUT, BusTest, Test, asynchronous, is_running, next_line, program, script
 from tests.list_api import class_facts
 from unibus import sync
 from unibus.testing import FakeCall, FakeJob, TestBus
@@ -85,13 +85,13 @@ class BlockingTest(Test):
     def setUp(self) -> None:
         self.addCleanup(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, lambda *_: self.fail("the test hangs")))
         self.addCleanup(signal.alarm, 0)
-        signal.alarm(PATIENCE)
+        signal.alarm(TIMEOUT)
 
     def test_threads_share_a_room_and_handlers_run_side_by_side(self) -> None:
         together = threading.Barrier(8)
 
         def meet(call: sync.IncomingCall) -> unibus.Content:
-            together.wait(PATIENCE)
+            together.wait(TIMEOUT)
             return unibus.json_content(call.json())
 
         with self.room.serve("meet", meet, concurrency=8), ThreadPoolExecutor(16) as pool:
@@ -204,7 +204,7 @@ class BlockingTest(Test):
             self.assertEqual(job.result().text, "whole")
 
     def test_handler_may_close_its_own_service(self) -> None:
-        service: sync.Service = self.room.serve("once", lambda call: service.close(grace=2 * PATIENCE))
+        service: sync.Service = self.room.serve("once", lambda call: service.close(grace=2 * TIMEOUT))
         self.room.request("once", wait=True)
         service.run()
 

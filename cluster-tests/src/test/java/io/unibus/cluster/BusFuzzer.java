@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends damaged lines of the NATS protocol, before and after a login, one connection at a time. Used by one thread. */
 final class BusFuzzer {
     /** The time without an answer after which the server is assumed to wait for the rest of a message. */
-    private static final Duration PATIENCE = Duration.ofMillis(200);
+    private static final Duration TIMEOUT = Duration.ofMillis(200);
 
     private static final Duration LIMIT = Duration.ofSeconds(15);
 
@@ -163,7 +163,7 @@ final class BusFuzzer {
         while (left.getAndDecrement() > 0) {
             String line = next();
             socket.getOutputStream().write((line + "\r\nPING\r\n").getBytes(StandardCharsets.ISO_8859_1));
-            socket.setSoTimeout((int) PATIENCE.toMillis());
+            socket.setSoTimeout((int) TIMEOUT.toMillis());
             try {
                 if (!awaitPong(in)) {
                     return;

@@ -34,20 +34,20 @@ final class ClusterClient {
     private final Identity identity;
     private final int offset;
     private final History history;
-    private final Duration patience;
+    private final Duration timeout;
     private int current;
 
     /**
      * @param first number of the node that is asked as long as it answers
-     * @param patience how long a request is repeated
+     * @param timeout how long a request is repeated
      */
-    ClusterClient(List<URI> nodes, Identity identity, int first, Duration patience, History history) {
-        this(nodes, Optional.empty(), identity, first, patience, history, 1);
+    ClusterClient(List<URI> nodes, Identity identity, int first, Duration timeout, History history) {
+        this(nodes, Optional.empty(), identity, first, timeout, history, 1);
     }
 
     /** Makes a client of all nodes of a cluster, with or without TLS. */
-    ClusterClient(Cluster cluster, Identity identity, int first, Duration patience, History history) {
-        this(cluster.urls(), cluster.node(1).trust(), identity, first, patience, history, 1);
+    ClusterClient(Cluster cluster, Identity identity, int first, Duration timeout, History history) {
+        this(cluster.urls(), cluster.node(1).trust(), identity, first, timeout, history, 1);
     }
 
     private ClusterClient(
@@ -55,7 +55,7 @@ final class ClusterClient {
             Optional<SSLContext> trust,
             Identity identity,
             int first,
-            Duration patience,
+            Duration timeout,
             History history,
             int offset) {
         this.offset = offset;
@@ -64,7 +64,7 @@ final class ClusterClient {
                 .map(url -> ImpatientClients.of(url, identity, trust, CONNECT_LIMIT, REQUEST_LIMIT))
                 .toList();
         this.history = history;
-        this.patience = patience;
+        this.timeout = timeout;
         this.current = (first - 1) % nodes.size();
     }
 
@@ -83,7 +83,7 @@ final class ClusterClient {
     }
 
     /**
-     * Asks one node after another until one answers or the patience is over.
+     * Asks one node after another until one answers or the timeout is over.
      *
      * @throws ProblemException when the last node refused it
      * @throws UnreachableException when no node could be reached, and nothing was written
@@ -162,7 +162,7 @@ final class ClusterClient {
     }
 
     private boolean isOver(long begin) {
-        return System.nanoTime() - begin > patience.toNanos();
+        return System.nanoTime() - begin > timeout.toNanos();
     }
 
     private void moveOn() {

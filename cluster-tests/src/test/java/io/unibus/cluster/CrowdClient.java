@@ -52,7 +52,7 @@ final class CrowdClient implements Runnable {
      * @param oneCreationIn the number of acts of which one creates a room
      * @param activeRooms the number of newest rooms that it changes
      * @param pause the time between two acts
-     * @param mayFail whether nodes are allowed to be unavailable for longer than the client's patience
+     * @param mayFail whether nodes are allowed to be unavailable for longer than the client's timeout
      */
     record Habits(int oneCreationIn, int activeRooms, Duration pause, boolean mayFail) {
         static final Habits RESTLESS = new Habits(25, Integer.MAX_VALUE, Duration.ZERO, false);

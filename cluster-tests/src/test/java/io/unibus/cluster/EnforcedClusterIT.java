@@ -52,11 +52,11 @@ final class EnforcedClusterIT {
     private static final Duration GRANT_BOUND = Duration.ofSeconds(2);
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration RETURN_LIMIT = Duration.ofSeconds(40);
-    private static final int MOST_WAITING = 2_000;
+    private static final int MAX_WAITING = 2_000;
     private static final int NEWCOMERS = 20;
     private static final int CROWD_OF_ONE = 25;
     /** On each node. A grant asks the node again for each connection, so the time that it takes grows with their number. */
-    private static final int MOST_BESIDE_A_GRANT = 175;
+    private static final int MAX_BESIDE_A_GRANT = 175;
 
     private static final Random RANDOM = Settings.random();
     private static final Identity ADMIN = newIdentity();
@@ -356,7 +356,7 @@ final class EnforcedClusterIT {
     @Test
     void grantReachesLiveConnectionsOnAllNodesAndClosesNone() throws IOException {
         useSharedCluster();
-        IdleConnections crowd = crowd(Math.min(Settings.crowd(), MOST_BESIDE_A_GRANT));
+        IdleConnections crowd = crowd(Math.min(Settings.crowd(), MAX_BESIDE_A_GRANT));
         Identity owner = newUser(1);
         List<Long> millis = new ArrayList<>();
         BusMember speaker = begin(2, owner);
@@ -436,7 +436,7 @@ final class EnforcedClusterIT {
         cluster.node(3).killHost();
         Await.pause(Judge.REVOCATION_BOUND);
         List<Socket> waiting = new ArrayList<>();
-        for (int i = 0; i < MOST_WAITING + NEWCOMERS; i++) {
+        for (int i = 0; i < MAX_WAITING + NEWCOMERS; i++) {
             Socket socket = NatsSocket.connect("nats://" + cluster.node(1).nats());
             opened.add(socket);
             waiting.add(socket);
@@ -448,11 +448,11 @@ final class EnforcedClusterIT {
                 () -> cluster.node(1)
                         .process()
                         .log()
-                        .contains(MOST_WAITING + " logins to the bus are waiting, and no more are accepted"));
+                        .contains(MAX_WAITING + " logins to the bus are waiting, and no more are accepted"));
         assertThat(cluster.node(1).process().log()).contains("logins to the bus wait until the store answers");
         cluster.start();
         cluster.awaitReady();
-        for (Socket socket : waiting.subList(0, MOST_WAITING)) {
+        for (Socket socket : waiting.subList(0, MAX_WAITING)) {
             NatsSocket.untilPong(socket); // let in, or refused because it waited too long
         }
         BusMember later = begin(1, newUser(1)); // the first has as many connections as a user may

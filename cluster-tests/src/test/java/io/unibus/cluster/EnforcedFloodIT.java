@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class EnforcedFloodIT {
     private static final int ATTACKERS = 128;
     private static final int FORBIDDEN_MESSAGES = 100_000;
-    private static final int MOST_LINES = 100;
+    private static final int MAX_LINES = 100;
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
     @RegisterExtension
@@ -67,7 +67,7 @@ final class EnforcedFloodIT {
             System.out.printf(
                     "EnforcedFloodIT: %d logins refused, %d messages forbidden: %d lines of log; %s%n",
                     refused.get(), FORBIDDEN_MESSAGES, lines, echoes);
-            assertThat(lines).isLessThan(MOST_LINES);
+            assertThat(lines).isLessThan(MAX_LINES);
             assertThat(member.losses()).isZero();
         }
     }

@@ -32,10 +32,10 @@ final class FuzzedDoorsIT {
 
     private static final Duration CLOSING_LIMIT = Duration.ofSeconds(30);
     private static final int MORE_DESCRIPTORS = 20;
-    private static final int MOST_MEBIBYTES = 600;
+    private static final int MAX_MEBIBYTES = 600;
 
     /** The limit for lines of the log. Clients can cause one a minute for each kind of complaint. */
-    private static final int MOST_LINES_A_MINUTE = 60;
+    private static final int MAX_LINES_A_MINUTE = 60;
 
     private static final Pattern EVENT = Pattern.compile("\\S+Z INFO  .*");
 
@@ -113,9 +113,9 @@ final class FuzzedDoorsIT {
         assertThat(node.log().lines().filter(line -> !EVENT.matcher(line).matches()))
                 .as("what an operator would have to look at")
                 .isEmpty();
-        assertThat(node.log().lines().count()).isLessThan((long) (MOST_LINES_A_MINUTE * (2 + busSeconds / 60)));
-        assertThat(after.mebibytes()).isLessThan(MOST_MEBIBYTES);
-        assertThat(serverAfter.mebibytes()).isLessThan(MOST_MEBIBYTES);
+        assertThat(node.log().lines().count()).isLessThan((long) (MAX_LINES_A_MINUTE * (2 + busSeconds / 60)));
+        assertThat(after.mebibytes()).isLessThan(MAX_MEBIBYTES);
+        assertThat(serverAfter.mebibytes()).isLessThan(MAX_MEBIBYTES);
         assertThat(serverAfter.files()).isLessThanOrEqualTo(serverBefore.files() + MORE_DESCRIPTORS);
         assertThat(liveness.slowest()).isLessThan(LIVENESS_LIMIT);
         assertThat(Http.isReady(url)).isTrue();

@@ -41,7 +41,7 @@ final class HostReplacementIT {
     private static final int HOSTS = 3;
     private static final Duration LIMIT = Duration.ofSeconds(60);
     /** The time within which a write must succeed, which is enough for an election on a busy machine. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final RoomId KEPT = new RoomId("kept");
 
@@ -268,7 +268,7 @@ final class HostReplacementIT {
 
     /** Creates rooms until it is stopped. Fails when no node takes a write for too long. */
     private void createRooms(List<URI> nodes) {
-        ClusterClient client = new ClusterClient(nodes, admin, 1, PATIENCE, new History());
+        ClusterClient client = new ClusterClient(nodes, admin, 1, TIMEOUT, new History());
         long last = System.nanoTime();
         for (int number = 1; !stopped; number++) {
             RoomId id = new RoomId("r" + number);

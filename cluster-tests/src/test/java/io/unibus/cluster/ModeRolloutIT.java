@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("alone")
 final class ModeRolloutIT {
     private static final Duration LIMIT = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     /** The reasons that {@code soft} must report for the clients of this test. */
     private static final Set<String> REFUSED_LATER =
@@ -84,7 +84,7 @@ final class ModeRolloutIT {
             knock(cluster.node(1), false);
             Await.until("the member to be back", LIMIT, member::isConnected);
             over.set(true);
-            workers.awaitEnd(LIMIT.plus(PATIENCE));
+            workers.awaitEnd(LIMIT.plus(TIMEOUT));
         }
         System.out.printf(
                 "ModeRolloutIT: %d reads and %d rooms created, all of them answered in the end%n",
@@ -103,7 +103,7 @@ final class ModeRolloutIT {
 
     /** Sends one request after the other. Each may be repeated, but must succeed. */
     private void read(Cluster cluster, AtomicBoolean over, AtomicInteger requests) {
-        ClusterClient client = new ClusterClient(cluster.urls(), alice, 1, PATIENCE, new History());
+        ClusterClient client = new ClusterClient(cluster.urls(), alice, 1, TIMEOUT, new History());
         while (!over.get()) {
             client.ask("rooms", alice.endpoint(), node -> node.roomsOf(alice.endpoint()));
             requests.incrementAndGet();
@@ -113,7 +113,7 @@ final class ModeRolloutIT {
 
     /** Creates one room after the other, of somebody whose logins are not disturbed by that; notes the acknowledged ones. */
     private void createRooms(Cluster cluster, AtomicBoolean over, Set<Subject> created) {
-        ClusterClient client = new ClusterClient(cluster.urls(), bob, 2, PATIENCE, new History());
+        ClusterClient client = new ClusterClient(cluster.urls(), bob, 2, TIMEOUT, new History());
         for (int number = 0; !over.get(); number++) {
             Subject subject = new Subject("rollout." + number);
             try {

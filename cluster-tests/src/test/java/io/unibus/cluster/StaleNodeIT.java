@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 @Tag("alone")
 final class StaleNodeIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -38,7 +38,7 @@ final class StaleNodeIT {
                 scenario.aCluster().withNodes(3).withPartitions().start().awaitReady();
         Identity owner = Identity.generate(Randoms.secure(random));
         List<ClientException> refusals = new ArrayList<>();
-        try (StateDirectory state = StateDirectory.open(scenario.directory("state"), PATIENCE)) {
+        try (StateDirectory state = StateDirectory.open(scenario.directory("state"), TIMEOUT)) {
             Rooms current = new Rooms(api(cluster, 1, owner), owner, state);
             Rooms behind = new Rooms(api(cluster, 3, owner), owner, state);
             RoomId room = current.create(Optional.of(new Subject("team")), RoomPolicy.DEFAULT)

@@ -43,7 +43,7 @@ final class TlsRenewalIT {
     private static final Duration END_LIMIT = Duration.ofSeconds(60);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration PACE = Duration.ofMillis(200);
-    private static final int MOST_BETWEEN_MILLIS = 1_000;
+    private static final int MAX_BETWEEN_MILLIS = 1_000;
     private static final int CROWD_OF_ONE = 25;
     private static final String SUBJECT = "numbers";
 
@@ -205,7 +205,7 @@ final class TlsRenewalIT {
     /** Replaces the files, and waits until the new certificate is shown everywhere. */
     private void renew() throws IOException {
         BigInteger serial =
-                issuer.renew(addresses(), () -> Await.pause(Duration.ofMillis(random.nextInt(MOST_BETWEEN_MILLIS))));
+                issuer.renew(addresses(), () -> Await.pause(Duration.ofMillis(random.nextInt(MAX_BETWEEN_MILLIS))));
         long renewed = System.nanoTime();
         List<CertificateProbe> waiting = new ArrayList<>(cluster.nodes().stream()
                 .flatMap(node -> Stream.of(

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * node that the fault does not affect; the worst of these clients counts.
  */
 final class Workload implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Duration PAUSE_BESIDE_PEERS = Duration.ofMillis(600);
     private static final Duration END_LIMIT = Duration.ofSeconds(60);
 
@@ -149,7 +149,7 @@ final class Workload implements AutoCloseable {
     }
 
     private ClusterClient client(Identity identity, int first) {
-        return new ClusterClient(cluster, identity, first, PATIENCE, history);
+        return new ClusterClient(cluster, identity, first, TIMEOUT, history);
     }
 
     private Random fresh() {
