@@ -31,7 +31,7 @@ public final class HttpGateway implements LoopbackServer.Handler {
 
     private static final int BODY_WAIT_SECONDS = 10;
 
-    /** The number of calls with {@code wait}. The other exchanges are left for other requests, such as handlers' answers. */
+    /** The number of calls with {@code wait} and of waits for results. The other exchanges are left for requests such as handlers' answers. */
     private static final int WAITING_CALLS = LIMITS.exchanges() * 3 / 4;
 
     private final Semaphore waitingCalls = new Semaphore(WAITING_CALLS);
@@ -130,11 +130,12 @@ public final class HttpGateway implements LoopbackServer.Handler {
         boolean isRaw = (operation.equals("call") || operation.equals("files.read"))
                 && !exchange.header("Accept").orElse("").contains(Answers.EVENT_STREAM)
                 && !params.bool("two_way").orElse(false);
-        int waiting = params.bool("wait").orElse(false) ? 1 : 0;
+        int waiting = params.bool("wait").orElse(false) || operation.equals("jobs.wait") ? 1 : 0;
         if (!waitingCalls.tryAcquire(waiting)) {
             throw new GatewayException(
                     "overloaded",
-                    WAITING_CALLS + " calls with wait are open over HTTP: make fewer at once, or use gateway --stdio");
+                    WAITING_CALLS
+                            + " waits for results or calls with wait are open over HTTP: make fewer at once, or use gateway --stdio");
         }
         try (Conversation conversation = new Conversation(gateway)) {
             exchange.onGone(conversation::giveUp);

@@ -9,25 +9,19 @@ import io.unibus.client.job.JobInfo;
 import io.unibus.client.job.JobPhase;
 import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
-import io.unibus.client.job.JobResult;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.Content;
-import io.unibus.gateway.view.FileViews;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -107,7 +101,7 @@ final class JobOperations {
         return (request, params) -> Json.object().with("changed", change.test(find(request, params)));
     }
 
-    private static JobHandle find(OpenRequest request, JsonMap params) {
+    static JobHandle find(OpenRequest request, JsonMap params) {
         return request.room(params)
                 .jobs()
                 .find(params.requiredText("id"))
@@ -164,25 +158,5 @@ final class JobOperations {
 
     static JsonMap unschedule(OpenRequest request, JsonMap params) {
         return Json.object().with("changed", request.room(params).jobs().unschedule(params.requiredText("name")));
-    }
-
-    static void await(OpenRequest request, JsonMap params) {
-        Optional<Duration> timeout = Params.duration(params, "timeout_ms").filter(limit -> !limit.isZero());
-        boolean takesFiles = JobParams.takesFiles(params);
-        CompletableFuture<JobResult> result = find(request, params).result().copy();
-        request.onCutShort(
-                () -> result.completeExceptionally(new GatewayException("cancelled", "the request has ended")));
-        timeout.ifPresent(limit -> {
-            var unused = result.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS);
-        });
-        request.answerWith(
-                result.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
-                        failure instanceof TimeoutException
-                                ? new CallException(
-                                        CallException.DEADLINE, "the job has no result yet, and goes on: wait again")
-                                : failure)),
-                done -> FileViews.content(done.content(), takesFiles)
-                        .with("worker", done.worker().nkey())
-                        .with("attempt", done.attempt()));
     }
 }

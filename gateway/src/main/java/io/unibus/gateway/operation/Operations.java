@@ -55,7 +55,7 @@ public final class Operations {
             entry("jobs.submit_all", Kind.SHORT, Place.WORKER, JobOperations::submitAll),
             plain("jobs.get", JobOperations::get),
             plain("jobs.list", JobOperations::list),
-            entry("jobs.wait", Kind.WAITING, Place.WORKER, JobOperations::await),
+            Map.entry("jobs.wait", new Operation(Kind.WAITING, Place.RESULTS, ResultWait::await, ResultWait::arrive)),
             plain("jobs.content", JobOperations::content),
             plain("jobs.cancel", JobOperations.change(JobHandle::cancel)),
             plain("jobs.retry", JobOperations.change(JobHandle::retry)),

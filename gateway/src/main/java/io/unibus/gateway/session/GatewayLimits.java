@@ -5,6 +5,7 @@ import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.view.Content;
 import io.unibus.gateway.view.GatewayException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The limits that {@code hello} states, and what one gateway has in use of them. Thread-safe. */
@@ -14,13 +15,18 @@ public final class GatewayLimits {
     static final int STREAMS = 1024;
     static final int WAITING_CALLS = 32_768;
     static final long WAITING_BYTES = 32L << 20;
+    static final int WAITING_RESULTS = 16_384;
     static final int WINDOW_ITEMS = 256;
     static final int WINDOW_BYTES = 1 << 20;
+
+    /** The size of a wait for a result beyond which it counts as any other request, whose bytes are limited. */
+    static final int RESULT_WAIT_BYTES = 1024;
 
     /** The size of the items that wait behind the windows of all streams together. */
     private static final long BACKLOG_BYTES = 64L << 20;
 
     private final AtomicLong backlogBytes = new AtomicLong();
+    private final Semaphore resultWaits = new Semaphore(WAITING_RESULTS);
     private final PartBudget parts = new PartBudget();
 
     @GuardedBy("this")
@@ -48,6 +54,7 @@ public final class GatewayLimits {
                 .with("streams", STREAMS)
                 .with("waiting_calls", WAITING_CALLS)
                 .with("waiting_bytes", WAITING_BYTES)
+                .with("waiting_results", WAITING_RESULTS)
                 .with("window_items", WINDOW_ITEMS)
                 .with("window_bytes", WINDOW_BYTES);
     }
@@ -89,6 +96,17 @@ public final class GatewayLimits {
     private synchronized void countWaiting(int sign, int bytes) {
         waitingCalls += sign;
         waitingBytes += (long) sign * bytes;
+    }
+
+    /** Counts a wait for the result of a job like {@link #admit}, but apart, so that such waits keep no other request out. */
+    Runnable admitResultWait() {
+        if (!resultWaits.tryAcquire()) {
+            throw new GatewayException(
+                    "overloaded",
+                    "the gateway waits for " + WAITING_RESULTS
+                            + " results, and takes no more: wait for the others in turns");
+        }
+        return resultWaits::release;
     }
 
     public PartBudget parts() {

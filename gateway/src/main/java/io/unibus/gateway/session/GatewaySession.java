@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -19,12 +20,18 @@ import java.util.function.Function;
  * answer through the {@link Outlet}.
  */
 public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
+    private static final int RESULT_THREADS = 8;
+
     private final GatewayContext gateway;
     private final Outlet outlet;
     private final Function<String, Operation> operations;
     private final Consumer<GatewaySession> onClose;
     private final Map<Json, OpenRequest> open = new ConcurrentHashMap<>();
-    private final AtomicLong lastOwnId = new AtomicLong();
+
+    /** Begins at random, so that the late answer of a handler to a lost gateway fits no stream of the next one. */
+    private final AtomicLong lastOwnId =
+            new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 48));
+
     private volatile boolean isClosed;
 
     /** The number of requests whose code waits or runs, and that the end of the gateway waits for. */
@@ -115,22 +122,30 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
             case OWN_THREAD -> gateway.threads();
             case IN_ORDER -> gateway.queues().forKey(new QueueKey(this, method, params.requiredText("room")));
             case CALLS -> gateway.queues().forKey(new QueueKey(this, "calls", params.requiredText("room")));
+            case RESULTS ->
+                gateway.queues()
+                        .forKey(new QueueKey(
+                                Math.floorMod(params.requiredText("id").hashCode(), RESULT_THREADS),
+                                method,
+                                params.requiredText("room")));
             case REGISTRY ->
                 gateway.queues()
                         .forKey(new QueueKey(Operation.Place.REGISTRY, "registry", params.requiredText("room")));
         };
-        Runnable release = operation.place() == Operation.Place.CALLS
-                        && params.bool("wait").orElse(false)
-                ? gateway.limits().admitWaiting(bytes)
-                : gateway.limits().admit(bytes, operation.kind() == OpenRequest.Kind.STREAM);
+        Runnable release = admit(operation, params, bytes);
         Executor cleaner = switch (operation.place()) {
             case REGISTRY -> place;
-            case CALLS -> gateway.queues().forKey(Operation.Place.CALLS); // thousands may end at once
+            case CALLS, RESULTS -> gateway.queues().forKey(operation.place()); // thousands may end at once
             default -> gateway.threads();
         };
         OpenRequest request = add(new OpenRequest(this, id, origin, operation.kind(), cleaner, release));
         if (method.equals("call") && params.get("two_way").equals(Optional.of(Json.of(true)))) {
             request.expectParts();
+        }
+        try {
+            operation.onArrival().accept(request, params);
+        } catch (RuntimeException e) {
+            request.fail(GatewayException.of(e));
         }
         run(request, place, () -> {
             if (operation.place() != Operation.Place.AT_ONCE) {
@@ -140,6 +155,15 @@ public final class GatewaySession implements OpenRequest.Owner, AutoCloseable {
                 operation.code().accept(request, params);
             }
         });
+    }
+
+    private Runnable admit(Operation operation, JsonMap params, int bytes) {
+        if (operation.place() == Operation.Place.RESULTS && bytes <= GatewayLimits.RESULT_WAIT_BYTES) {
+            return gateway.limits().admitResultWait();
+        }
+        return operation.place() == Operation.Place.CALLS && params.bool("wait").orElse(false)
+                ? gateway.limits().admitWaiting(bytes)
+                : gateway.limits().admit(bytes, operation.kind() == OpenRequest.Kind.STREAM);
     }
 
     private void sendOrFinish(Json id, OpenRequest.Origin origin, boolean isFinish, JsonMap params, int bytes) {

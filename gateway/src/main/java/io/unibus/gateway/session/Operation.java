@@ -7,8 +7,17 @@ import java.util.function.BiConsumer;
  * One method of the gateway.
  *
  * @param code answers the request, now or later, or throws
+ * @param onArrival runs at once, while the code may still wait for its place, and never waits itself
  */
-public record Operation(OpenRequest.Kind kind, Place place, BiConsumer<OpenRequest, JsonMap> code) {
+public record Operation(
+        OpenRequest.Kind kind,
+        Place place,
+        BiConsumer<OpenRequest, JsonMap> code,
+        BiConsumer<OpenRequest, JsonMap> onArrival) {
+    public Operation(OpenRequest.Kind kind, Place place, BiConsumer<OpenRequest, JsonMap> code) {
+        this(kind, place, code, (request, params) -> {});
+    }
+
     /** The places at which the code of a method runs. */
     public enum Place {
         /** On the thread that has read the request, for code that never waits. */
@@ -19,6 +28,8 @@ public record Operation(OpenRequest.Kind kind, Place place, BiConsumer<OpenReque
         IN_ORDER,
         /** After the beginnings of the session's earlier calls in this room, whatever their method. */
         CALLS,
+        /** On a few threads for the waits in this room, since the search for a job may take long. */
+        RESULTS,
         /** After the earlier beginnings and ends of such streams in this room, so that a name that was given up is free. */
         REGISTRY
     }

@@ -806,6 +806,7 @@ components:
         request_bytes: {type: integer, format: int64}
         waiting_calls: {type: integer, format: int64}
         waiting_bytes: {type: integer, format: int64}
+        waiting_results: {type: integer, format: int64}
         streams: {type: integer, format: int64}
         window_items: {type: integer, format: int64}
         window_bytes: {type: integer, format: int64}
