@@ -2,11 +2,13 @@ package io.unibus.client;
 
 import io.unibus.client.internal.http.AuthorityFile;
 import io.unibus.client.internal.profile.ProfileFile;
+import io.unibus.client.internal.profile.ProfileLine;
 import io.unibus.client.internal.profile.ProfilePlaces;
 import io.unibus.client.internal.profile.ProfileText;
 import io.unibus.client.internal.text.UnclearTextException;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
@@ -16,21 +18,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All that a peer needs to reach one bus, in one file of mode 0600, as {@code unibus join} saves it: an identity, the URLs
  * of the nodes, and the authorities of their certificates. Immutable and thread-safe. No message shows the seed.
  */
 public final class Profile {
+    /** The environment variable that can hold a whole profile. Remove it from the environment of the programs that you start. */
+    public static final String SECRET_VARIABLE = ProfilePlaces.SECRET_VARIABLE;
+
     /** Matches the content of a profile, a seed or an invitation, given in place of a name. */
     private static final Pattern SECRET = Pattern.compile("SU[A-Z2-7]{56}|[^/\\\\]{100}");
 
-    private final Path file;
+    private final @Nullable Path file;
     private final Identity identity;
     private final ProfileText text;
 
-    private Profile(Path file, Identity identity, ProfileText text) {
-        this.file = file.toAbsolutePath();
+    private Profile(@Nullable Path file, Identity identity, ProfileText text) {
+        this.file = file == null ? null : file.toAbsolutePath();
         this.identity = identity;
         this.text = text;
     }
@@ -55,7 +61,29 @@ public final class Profile {
     }
 
     /**
-     * Reads a profile.
+     * Reads the profile that {@code UNIBUS_PROFILE} names, or else the one in {@code UNIBUS_PROFILE_SECRET}, or else {@code default}.
+     * Fails like {@link #load(Path)}.
+     */
+    public static Profile load() {
+        return load(ProfilePlaces.ofProcess());
+    }
+
+    static Profile load(ProfilePlaces places) {
+        Optional<String> secret = places.secret();
+        if (secret.isEmpty()) {
+            return load(places.chosen());
+        }
+        try {
+            ProfileText text = ProfileLine.parse(secret.get().getBytes(StandardCharsets.UTF_8));
+            return new Profile(null, Identity.ofSeedText(text.seed()), text);
+        } catch (IllegalArgumentException | UnclearTextException e) {
+            throw new IdentityException(SECRET_VARIABLE + " is not a usable profile: " + e.getMessage()
+                    + "; it takes the line that `unibus profile export` prints");
+        }
+    }
+
+    /**
+     * Reads a profile from a file, or from a pipe that its writer closes within 30 s.
      *
      * @throws IdentityException when the file is missing, accessible to others, malformed, or of a newer unibus
      */
@@ -73,7 +101,8 @@ public final class Profile {
     private static IdentityException unreadable(Path file, IOException cause) {
         if (SECRET.matcher(file.toString()).find()) {
             return new IdentityException("there is no such profile, and its name looks like a secret: give the name or"
-                    + " the file of a profile, not its content or an invitation");
+                    + " the file of a profile, not its content or an invitation. The content belongs in "
+                    + SECRET_VARIABLE);
         }
         return cause instanceof NoSuchFileException
                 ? new IdentityException("there is no profile " + file
@@ -109,6 +138,7 @@ public final class Profile {
      * @throws IllegalArgumentException when there is no URL, or one is not that of a node
      */
     public Profile update(List<URI> urls, List<X509Certificate> authorities) {
+        Path file = file();
         ProfileText changed = new ProfileText(text.seed(), urls, authorities);
         Profile stored = load(file);
         if (!stored.identity.endpoint().equals(identity.endpoint())) {
@@ -135,9 +165,26 @@ public final class Profile {
         return e.getClass() == IOException.class ? String.valueOf(e.getMessage()) : IdentityFile.reason(e);
     }
 
-    /** Returns the absolute path of the file. */
+    /**
+     * Returns the absolute path of the file.
+     *
+     * @throws IdentityException when the profile came from {@link #SECRET_VARIABLE}
+     */
     public Path file() {
+        if (file == null) {
+            throw new IdentityException("the profile in " + SECRET_VARIABLE + " has no file");
+        }
         return file;
+    }
+
+    /** Returns where the profile came from: the path of its file, or {@link #SECRET_VARIABLE}. */
+    public String source() {
+        return file == null ? SECRET_VARIABLE : file.toString();
+    }
+
+    /** Returns the whole profile as one line, for {@link #SECRET_VARIABLE}. Whoever reads it can act as the identity. */
+    public String export() {
+        return ProfileLine.of(text);
     }
 
     /** Returns the identity. */
@@ -163,27 +210,29 @@ public final class Profile {
     /**
      * Returns the path for {@link StateDirectory#open}: the file's with {@code .state} appended. Where that cannot be
      * written, as beside a mounted secret, it is {@code $XDG_STATE_HOME/unibus/ENDPOINT}, by default below {@code
-     * ~/.local/state}; the directories above it are created.
+     * ~/.local/state}; the directories above it are created. Without a writable home, it is a temporary directory.
      *
      * @throws StateDirectoryException when they cannot be created either
      */
     public Path stateDirectory() {
-        Path directory = ProfilePlaces.ofProcess()
-                .state(StateDirectory.pathBeside(file), identity.endpoint().nkey());
+        ProfilePlaces places = ProfilePlaces.ofProcess();
+        String key = identity.endpoint().nkey();
+        Path directory = file == null || ProfileFile.isTransient(file)
+                ? places.state(key)
+                : places.state(StateDirectory.pathBeside(file), key);
         try {
-            ProfileFile.createParents(directory);
+            return places.prepare(directory);
         } catch (IOException e) {
             throw new StateDirectoryException(
-                    "the state of the profile " + file + " can be kept neither beside it nor in "
+                    "the state of the profile " + source() + " can be kept neither beside it nor in "
                             + directory.getParent() + " (" + reason(e)
                             + "): set XDG_STATE_HOME to a writable directory, in a container to a volume",
                     e);
         }
-        return directory;
     }
 
     @Override
     public String toString() {
-        return "Profile[" + file + ", " + identity.endpoint() + ", " + urls() + "]";
+        return "Profile[" + source() + ", " + identity.endpoint() + ", " + urls() + "]";
     }
 }

@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.profile.ProfilePlaces;
 import io.unibus.client.internal.room.ClientEngine;
 import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.client.internal.room.OperationPolicy;
@@ -56,12 +57,9 @@ public final class UnibusClient implements AutoCloseable {
         this.directory = engine.directory();
     }
 
-    /**
-     * Connects with the profile that {@code unibus join} has saved: the one that {@code UNIBUS_PROFILE} names, or else {@code
-     * default}. Fails like {@link #connect(URI, Path)}.
-     */
+    /** Connects as the environment says; see {@link #builder()}. Fails like {@link #connect(URI, Path)}. */
     public static UnibusClient connect() {
-        return builder(Profile.load(Profile.locate())).connect();
+        return builder().connect();
     }
 
     /**
@@ -85,6 +83,16 @@ public final class UnibusClient implements AutoCloseable {
      */
     public static UnibusClient connect(URI url, Path seedFile) {
         return builder(url).identity(seedFile).connect();
+    }
+
+    /**
+     * Returns a builder for a client with the profile of {@link Profile#load()}. If there is no profile, it takes the seed file in
+     * {@code UNIBUS_IDENTITY} and the node in {@code UNIBUS_URL}, with {@code UNIBUS_CA} and {@code UNIBUS_STATE} if they are set.
+     *
+     * @throws IdentityException when neither can be used
+     */
+    public static UnibusClientBuilder builder() {
+        return UnibusClientBuilder.of(ProfilePlaces.ofProcess());
     }
 
     /** Returns a builder for a client that begins with the URL of any node. */

@@ -7,6 +7,9 @@ import io.unibus.client.internal.bus.BusTransport;
 import io.unibus.client.internal.bus.NatsLink;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.AuthorityFile;
+import io.unibus.client.internal.http.NodeWait;
+import io.unibus.client.internal.profile.ProfilePlaces;
+import io.unibus.client.internal.profile.ProfileText;
 import io.unibus.client.internal.room.ClientEngine;
 import io.unibus.client.internal.room.OperationPolicy;
 import io.unibus.client.internal.runtime.ClientLog;
@@ -51,6 +54,7 @@ public final class UnibusClientBuilder {
     private boolean callsWait;
     private Optional<OperationHook> hook = Optional.empty();
     private Duration drainLimit = ClientEngine.DRAIN_LIMIT;
+    private Duration nodeWait = Duration.ZERO;
     private boolean opensAll = true;
     private boolean rekeys = true;
     private Optional<SSLContext> tls = Optional.empty();
@@ -73,6 +77,28 @@ public final class UnibusClientBuilder {
         this.identity = profile.identity();
         this.tls = profile.trust();
         this.authorities = profile.authorities();
+    }
+
+    /** Implements {@link UnibusClient#builder()}. */
+    static UnibusClientBuilder of(ProfilePlaces environment) {
+        Optional<Path> seed = environment.variable("UNIBUS_IDENTITY").map(Path::of);
+        if (seed.isEmpty() || environment.hasProfile()) {
+            return new UnibusClientBuilder(Profile.load(environment));
+        }
+        UnibusClientBuilder builder = new UnibusClientBuilder(urlIn(environment)).identity(seed.get());
+        environment.variable("UNIBUS_CA").map(Path::of).ifPresent(builder::trust);
+        environment.variable("UNIBUS_STATE").map(Path::of).ifPresent(builder::state);
+        return builder;
+    }
+
+    private static URI urlIn(ProfilePlaces environment) {
+        try {
+            return ProfileText.ofNode(
+                    URI.create(environment.variable("UNIBUS_URL").orElse("").strip()));
+        } catch (IllegalArgumentException e) {
+            throw new IdentityException(
+                    "UNIBUS_IDENTITY needs the URL of a node in UNIBUS_URL, like http://127.0.0.1:8420");
+        }
     }
 
     /**
@@ -225,6 +251,19 @@ public final class UnibusClientBuilder {
     }
 
     /**
+     * Lets {@link #connect()} try again for this long while no node answers or is ready. By default it fails at once.
+     *
+     * @throws IllegalArgumentException when the limit is negative
+     */
+    public UnibusClientBuilder waitForNode(Duration limit) {
+        if (limit.isNegative()) {
+            throw new IllegalArgumentException("the time to wait for a node cannot be negative: " + limit);
+        }
+        nodeWait = limit;
+        return this;
+    }
+
+    /**
      * Connects; see {@link UnibusClient#connect}.
      *
      * @throws IllegalStateException when the identity is missing, or neither {@link #state} nor {@link #stateless}
@@ -250,7 +289,9 @@ public final class UnibusClientBuilder {
                 BusSubjects.inbox(known.endpoint()),
                 tls,
                 transports);
-        return connect(known, control, bus, openState(stateless ? null : directory), new ThreadRuntime(threads));
+        return new NodeWait(nodeWait)
+                .retry(() -> connect(
+                        known, control, bus, openState(stateless ? null : directory), new ThreadRuntime(threads)));
     }
 
     private static ClientState openState(@Nullable Path directory) {

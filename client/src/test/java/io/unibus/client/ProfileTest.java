@@ -3,13 +3,19 @@ package io.unibus.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.unibus.client.internal.profile.ProfilePlaces;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +125,63 @@ final class ProfileTest {
         Profile.create(file, identity, URLS, List.of());
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
         refuses(file, "chmod 600");
+    }
+
+    @Test
+    void variableHoldsTheLineAsPastedOrTheText() throws IOException {
+        Profile saved = Profile.create(directory.resolve("default"), identity, URLS, List.of());
+        String line = saved.export();
+
+        assertThat(line).matches("[\\w-]+");
+        for (String value : List.of(
+                line, " \"" + line + "\"\r\n", line.replaceAll(".{60}", "$0\n  "), Files.readString(saved.file()))) {
+            Profile loaded = Profile.load(new ProfilePlaces(Map.of(Profile.SECRET_VARIABLE, value)));
+            assertThat(loaded.identity().endpoint()).isEqualTo(identity.endpoint());
+            assertThat(loaded.urls()).isEqualTo(URLS);
+            assertThat(loaded.source()).isEqualTo("UNIBUS_PROFILE_SECRET");
+        }
+        for (int length = 20; length < line.length(); length++) {
+            refuses(line.substring(0, length), "damaged or incomplete");
+        }
+    }
+
+    @Test
+    void profileComesFromAPipe() throws IOException, InterruptedException {
+        Path file = Profile.create(directory.resolve("default"), identity, URLS, List.of())
+                .file();
+        Path pipe = directory.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", "-m", "666", pipe.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        refuses(pipe, "other users can write");
+        Files.setPosixFilePermissions(pipe, PosixFilePermissions.fromString("rw-------"));
+
+        Process writer = new ProcessBuilder("cp", file.toString(), pipe.toString()).start();
+        try {
+            assertThat(Profile.load(pipe).identity().endpoint()).isEqualTo(identity.endpoint());
+        } finally {
+            writer.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void seedInTheEnvironmentCountsOnlyWithoutAProfile() throws IOException {
+        try (Socket reserved = new Socket()) {
+            reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            String url = "http://127.0.0.1:" + reserved.getLocalPort();
+            Path file = write(seed.getBytes(StandardCharsets.UTF_8));
+            ProfilePlaces places = new ProfilePlaces(Map.of(
+                    "XDG_CONFIG_HOME", directory.toString(), "UNIBUS_IDENTITY", file.toString(), "UNIBUS_URL", url));
+
+            assertThatExceptionOfType(UnreachableException.class)
+                    .isThrownBy(UnibusClientBuilder.of(places).waitForNode(Duration.ofMillis(100))::connect)
+                    .withMessageContaining(url);
+            Files.createDirectories(places.chosen());
+            assertThatExceptionOfType(IdentityException.class)
+                    .isThrownBy(() -> UnibusClientBuilder.of(places))
+                    .withMessageContaining(places.chosen().toString());
+        }
     }
 
     private void refuses(String text, String why) throws IOException {

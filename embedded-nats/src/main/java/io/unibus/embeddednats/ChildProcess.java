@@ -123,10 +123,11 @@ final class ChildProcess {
     void enterLameDuckMode() {
         try {
             if (identity.isRunning()) {
-                new ProcessBuilder("/bin/sh", "-c", "kill -USR2 \"$0\"", Long.toString(pid()))
+                ProcessBuilder kill = new ProcessBuilder("/bin/sh", "-c", "kill -USR2 \"$0\"", Long.toString(pid()))
                         .redirectOutput(Redirect.DISCARD)
-                        .redirectError(Redirect.DISCARD)
-                        .start();
+                        .redirectError(Redirect.DISCARD);
+                kill.environment().clear();
+                kill.start();
             }
         } catch (IOException e) {
             log.warn("cannot hand over leaderships before the stop: {}", e.getMessage());

@@ -61,11 +61,12 @@ record LauncherPrograms(Path shell, Optional<Path> setpriv, Optional<Path> setsi
 
     private static boolean setsParentDeathSignal(Path setpriv, Path shell) {
         try {
-            Process trial = new ProcessBuilder(
+            ProcessBuilder builder = new ProcessBuilder(
                             setpriv.toString(), "--pdeathsig", "TERM", "--", shell.toString(), "-c", ":")
                     .redirectOutput(Redirect.DISCARD)
-                    .redirectError(Redirect.DISCARD)
-                    .start();
+                    .redirectError(Redirect.DISCARD);
+            builder.environment().clear();
+            Process trial = builder.start();
             boolean ended = trial.waitFor(TRIAL_LIMIT_MILLIS, TimeUnit.MILLISECONDS);
             if (!ended) {
                 trial.destroyForcibly();

@@ -237,6 +237,23 @@ class ArchitectureTest {
     }
 
     @Test
+    void programsAreStartedInOnePlace() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.unibus.(client|gateway|mcp|cli|node|store|bootstrap|streams)..")
+                .and()
+                .doNotHaveSimpleName("ChildPrograms")
+                .and()
+                .doNotHaveSimpleName("TerminalProbe") // which passes on no variable at all
+                .should()
+                .callConstructor(ProcessBuilder.class, List.class)
+                .orShould()
+                .callConstructor(ProcessBuilder.class, String[].class)
+                .because("no program may inherit the profile in the environment")
+                .check(unibus);
+    }
+
+    @Test
     void onlyTheCommandLineKnowsPicocli() {
         noClasses()
                 .that()

@@ -178,9 +178,55 @@ final class ProfileCommandsIT {
         assertThat(process(Map.of("UNIBUS_PROFILE", "default"), "user list")).contains("alice");
     }
 
+    @Test
+    void variableHoldsTheExportedProfileAndNoScriptInheritsIt() throws IOException, InterruptedException {
+        String line = succeed(admin, "profile export").out().strip();
+        succeed(admin, "room create deployed --queue");
+        Path state = directory.resolve("replica");
+        Path script = Files.writeString(directory.resolve("script"), "echo secret=${UNIBUS_PROFILE_SECRET-unset}");
+
+        Process worker = start(
+                Map.of(
+                        "UNIBUS_PROFILE_SECRET",
+                        line,
+                        "XDG_CONFIG_HOME",
+                        state.toString(),
+                        "XDG_STATE_HOME",
+                        state.toString()),
+                "serve deployed env --jobs --wait-for-node 60s -- sh " + script);
+        try {
+            assertThat(succeed(admin, "job submit deployed env x --wait --json --timeout 60s")
+                            .out())
+                    .contains("secret=unset");
+        } finally {
+            worker.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void scriptThatWaitsForItsOwnServiceIsTold() throws IOException, InterruptedException {
+        succeed(admin, "room create parents --queue");
+
+        assertThat(process(
+                        Map.of("JOB_ID", "1", "CALL_SERVICE", "split"),
+                        "job submit parents split x --wait --timeout 1s"))
+                .startsWith("75 ")
+                .contains("keeps a slot of split");
+    }
+
     /** Runs a command as a process, and returns its exit code and output. */
     private static String process(Map<String, String> variables, String words)
             throws IOException, InterruptedException {
+        Process process = start(variables, words);
+        try {
+            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            return process.exitValue() + " " + Files.readString(directory.resolve("output"));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static Process start(Map<String, String> variables, String words) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -195,13 +241,7 @@ final class ProfileCommandsIT {
         builder.environment().put("XDG_CONFIG_HOME", directory.resolve("config").toString());
         builder.environment().put("UNIBUS_DATA_DIR", directory.resolve("none").toString());
         builder.environment().putAll(variables);
-        Process process = builder.start();
-        try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
-            return process.exitValue() + " " + Files.readString(output);
-        } finally {
-            process.destroyForcibly();
-        }
+        return builder.start();
     }
 
     private static Identity newIdentity() {

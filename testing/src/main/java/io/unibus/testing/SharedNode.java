@@ -3,6 +3,7 @@ package io.unibus.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.Profile;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,7 +72,9 @@ final class SharedNode {
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             command.addAll(JAVA_OPTIONS);
             command.addAll(List.of("-Djava.io.tmpdir=" + jar.getParent(), "-jar", jar.toString(), "test-node"));
-            return new ProcessBuilder(command).redirectErrorStream(true).start();
+            ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+            builder.environment().remove(Profile.SECRET_VARIABLE);
+            return builder.start();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot start the test node: " + e.getMessage(), e);
         }

@@ -1,5 +1,6 @@
 package io.unibus.cli.call;
 
+import io.unibus.cli.program.ChildPrograms;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -59,7 +60,7 @@ public final class OutputPipe implements Closeable {
 
     private static void createFifo(Path file) throws IOException, InterruptedException {
         Path program = ProcessTree.findProgram("mkfifo").orElse(Path.of("/usr/bin/mkfifo"));
-        Process mkfifo = new ProcessBuilder(program.toString(), file.toString())
+        Process mkfifo = ChildPrograms.builder(program.toString(), file.toString())
                 .redirectError(Redirect.INHERIT)
                 .start();
         try {

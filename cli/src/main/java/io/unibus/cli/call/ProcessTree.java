@@ -1,5 +1,6 @@
 package io.unibus.cli.call;
 
+import io.unibus.cli.program.ChildPrograms;
 import io.unibus.cli.terminal.UserLocale;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,7 +98,7 @@ public final class ProcessTree implements AutoCloseable {
     private static ProcessBuilder inNewSession(List<String> words) {
         List<String> all = new ArrayList<>(NEW_SESSION);
         all.addAll(words);
-        return new ProcessBuilder(all);
+        return ChildPrograms.builder(all);
     }
 
     /** Returns the words that run a command in a new session, if a program can do so. macOS has Perl, but no {@code setsid}. */

@@ -1,5 +1,6 @@
 package io.unibus.cli.gateway;
 
+import io.unibus.cli.program.ChildPrograms;
 import io.unibus.cli.terminal.TerminalProbe;
 import io.unibus.cli.terminal.UserLocale;
 import io.unibus.client.internal.text.TypedPath;
@@ -34,7 +35,7 @@ public final class DesktopBrowser {
         try {
             Path page = writeRedirect(Path.of(TypedPath.expand("~/", System.getenv())), link);
             deleteSoon(page.toFile());
-            ProcessBuilder browser = new ProcessBuilder(opener.get(), page.toString())
+            ProcessBuilder browser = ChildPrograms.builder(opener.get(), page.toString())
                     .redirectOutput(Redirect.DISCARD)
                     .redirectError(Redirect.DISCARD);
             UserLocale.restoreIn(browser.environment());

@@ -1,5 +1,6 @@
 package io.unibus.cli.gateway;
 
+import io.unibus.cli.program.ChildPrograms;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ record ProcessStatus(char state, String group, String cpuTime) {
 
     static Optional<ProcessStatus> fromPs(long pid) {
         try {
-            Process ps = new ProcessBuilder(
+            Process ps = ChildPrograms.builder(
                             "/bin/ps", "-o", "state=", "-o", "pgid=", "-o", "time=", "-p", String.valueOf(pid))
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();

@@ -1,6 +1,7 @@
 package io.unibus.cli.gateway;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.cli.program.ChildPrograms;
 import io.unibus.cli.terminal.ProcessSignals;
 import java.io.IOException;
 import java.time.Duration;
@@ -44,7 +45,7 @@ final class ProgramSignals {
 
     private static Optional<Process> startWitness() {
         try {
-            return Optional.of(new ProcessBuilder("/bin/cat").start());
+            return Optional.of(ChildPrograms.builder("/bin/cat").start());
         } catch (IOException e) {
             return Optional.empty();
         }

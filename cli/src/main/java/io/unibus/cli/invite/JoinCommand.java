@@ -6,6 +6,7 @@ import io.unibus.cli.options.ProfileOption;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.TerminalProbe;
+import io.unibus.client.Profile;
 import io.unibus.client.invitation.InvitationString;
 import io.unibus.client.join.BusJoiner;
 import io.unibus.client.join.JoinResult;
@@ -56,6 +57,12 @@ public final class JoinCommand extends BaseCommand {
 
     @Override
     public void run() {
+        if (!profile.isGiven() && ProfileOption.isSecretUsed()) {
+            throw new FatalException(
+                    ExitCode.CONFIGURATION,
+                    "joining saves a profile, which it cannot do in " + Profile.SECRET_VARIABLE
+                            + ": join where that profile has its file, or name a file with --profile");
+        }
         InvitationString string = words.isEmpty() || words.equals(List.of("-"))
                 ? StringInput.read(System.in, prompt())
                 : InvitationString.parse(String.join(" ", words));

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 abstract class JobRoomCommand extends BusRoomCommand {
     static final String ID_HELP = "A job's id. In a queue, its first six or more characters are enough.";
 
+    private static final long PATIENCE_SECONDS = 2;
+
     /** Connects, and runs an action with the room's jobs. Closes the client afterwards. */
     final void withJobs(Identity identity, Consumer<JobQueue> action) {
         inRoom(identity, notices(), (bus, room) -> action.accept(room.jobs()));
@@ -65,10 +67,31 @@ abstract class JobRoomCommand extends BusRoomCommand {
         }
     }
 
-    private static JobResult await(JobHandle job, @Nullable Duration timeout) {
+    /** Tells a script under {@code unibus serve} that it keeps a slot which the job that it waits for may need. */
+    private void warnOfOwnService(JobHandle job, CompletableFuture<JobResult> result) {
+        if (System.getenv("JOB_ID") == null || !job.info().service().equals(System.getenv("CALL_SERVICE"))) {
+            return;
+        }
+        boolean hasEnded = result.handle((done, failure) -> !(failure instanceof TimeoutException))
+                .completeOnTimeout(false, PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .join();
+        if (!hasEnded && job.info().attempts() == 0) {
+            notices()
+                    .tell(
+                            "this handler keeps a slot of " + job.info().service()
+                                    + " while it waits for a job of that service, which"
+                                    + " has not begun. If the handlers in all slots do so, none can end: give such jobs a service of their own");
+        }
+    }
+
+    private JobResult await(JobHandle job, @Nullable Duration timeout) {
         CompletableFuture<JobResult> result = job.result().copy();
+        if (timeout != null) {
+            var unused = result.orTimeout(timeout.toSeconds(), TimeUnit.SECONDS);
+        }
         try {
-            return (timeout == null ? result : result.orTimeout(timeout.toSeconds(), TimeUnit.SECONDS)).join();
+            warnOfOwnService(job, result);
+            return result.join();
         } catch (CompletionException e) {
             if (e.getCause() instanceof TimeoutException) {
                 throw new FatalException(

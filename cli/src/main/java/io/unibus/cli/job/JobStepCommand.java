@@ -4,6 +4,7 @@ import io.unibus.cli.call.AttemptMessage;
 import io.unibus.cli.call.AttemptMessage.Kind;
 import io.unibus.cli.call.OutputPipe;
 import io.unibus.cli.call.ReplyPrinter;
+import io.unibus.cli.program.ChildPrograms;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
@@ -57,7 +58,7 @@ final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator 
     /** Returns the output, and notes the exit code. The processes belong to the attempt, so {@code serve} ends them with it. */
     private byte[] runCommand() {
         try (OutputPipe pipe = OutputPipe.open()) {
-            ProcessBuilder builder = new ProcessBuilder(command).inheritIO().redirectOutput(pipe.sink());
+            ProcessBuilder builder = ChildPrograms.builder(command).inheritIO().redirectOutput(pipe.sink());
             UserLocale.restoreIn(builder.environment());
             Process process = builder.start();
             pipe.detach();

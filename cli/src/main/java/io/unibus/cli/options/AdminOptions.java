@@ -43,7 +43,7 @@ public final class AdminOptions {
         if (!profile.isGiven() && (!profile.isNamed() || choice.isGiven("--data-dir"))) {
             return Optional.empty();
         }
-        Profile loaded = Profile.load(profile.file());
+        Profile loaded = profile.load();
         return Optional.of(new Peer(
                 loaded.identity(), Optional.of(loaded), choice.addressFor(loaded, profile), loaded::stateDirectory));
     }

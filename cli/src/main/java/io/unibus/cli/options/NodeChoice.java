@@ -120,7 +120,7 @@ public final class NodeChoice {
                             : profile.trust();
             return announce(
                     new NodeAddress(first, first, trust, urls.subList(1, urls.size())),
-                    (urls.size() > 1 ? " or another node" : "") + " with the profile " + profile.file());
+                    (urls.size() > 1 ? " or another node" : "") + " with the profile " + profile.source());
         }
         if (!option.isNamed()) {
             throw new CommandLine.ParameterException(

@@ -1,5 +1,6 @@
 package io.unibus.cli.options;
 
+import io.unibus.client.Profile;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ public final class PathEncoding {
     static Optional<String> problem(Stream<String> arguments, String directory, Map<String, String> environment) {
         Stream<String> variables = environment.entrySet().stream()
                 .filter(variable -> variable.getKey().startsWith("UNIBUS_"))
+                .filter(variable -> !variable.getKey().equals(Profile.SECRET_VARIABLE)) // the message would show it
                 .map(Map.Entry::getValue);
         return Stream.of(arguments, Stream.of(directory), variables)
                 .flatMap(names -> names)

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * The options that choose an identity, its state directory and its nodes. The identity is that of {@code --identity} or
- * {@code --profile}, or else of UNIBUS_IDENTITY, of UNIBUS_PROFILE, or of the default profile.
+ * {@code --profile}, or else of UNIBUS_IDENTITY, of UNIBUS_PROFILE, of UNIBUS_PROFILE_SECRET, or of the default profile.
  */
 public final class PeerOptions {
     @Spec(Spec.Target.MIXEE)
@@ -31,6 +31,9 @@ public final class PeerOptions {
 
     @Mixin
     private final TransportOption transport = new TransportOption();
+
+    @Mixin
+    private final NodeWaitOption nodeWait = new NodeWaitOption();
 
     @Option(
             names = "--identity",
@@ -64,8 +67,12 @@ public final class PeerOptions {
         return choice;
     }
 
-    /** Reads the identity, and chooses the nodes. */
+    /** Reads the identity, chooses the nodes, and waits for one if that was asked for. */
     public Peer resolve() {
+        return nodeWait.await(choose());
+    }
+
+    private Peer choose() {
         choice.refuseBoth("--identity", "--profile", "the identity");
         Optional<Path> seed = nonEmpty(identityFile);
         if (seed.isPresent() && !profile.isGiven()) {
@@ -83,7 +90,7 @@ public final class PeerOptions {
                     "an identity is missing: run `unibus join` with an invitation, or give --profile NAME or"
                             + " --identity FILE");
         }
-        Profile loaded = Profile.load(profile.file());
+        Profile loaded = profile.load();
         // Beside UNIBUS_IDENTITY, UNIBUS_STATE is the state of that identity.
         Optional<Path> state = nonEmpty(stateDirectory).filter(path -> seed.isEmpty() || choice.isGiven("--state"));
         return new Peer(

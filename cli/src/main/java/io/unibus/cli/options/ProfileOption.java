@@ -1,6 +1,7 @@
 package io.unibus.cli.options;
 
 import io.unibus.client.Profile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
@@ -14,17 +15,36 @@ public final class ProfileOption {
             paramLabel = "NAME|FILE",
             converter = ToFile.class,
             description = "The profile, as `unibus join` saves it: a name, or a path with a / or a dot. Default:"
-                    + " UNIBUS_PROFILE.")
+                    + " UNIBUS_PROFILE, or the one in UNIBUS_PROFILE_SECRET.")
     private @Nullable Path given;
+
+    private @Nullable Profile loaded;
+
+    /** Reads the chosen profile. A pipe is read only once. */
+    public Profile load() {
+        if (loaded == null || Files.isRegularFile(file())) {
+            loaded = given == null ? Profile.load() : Profile.load(given);
+        }
+        return loaded;
+    }
 
     /** Returns the file of the named profile, or else of the default one. It need not exist. */
     public Path file() {
         return given == null ? Profile.locate() : given;
     }
 
-    /** Returns whether the option or UNIBUS_PROFILE names a profile. */
+    /** Returns whether the option or a variable chooses a profile. */
     public boolean isNamed() {
-        return isGiven() || !System.getenv().getOrDefault("UNIBUS_PROFILE", "").isEmpty();
+        return isGiven() || isSet("UNIBUS_PROFILE") || isSet(Profile.SECRET_VARIABLE);
+    }
+
+    /** Returns whether commands without this option use the profile in UNIBUS_PROFILE_SECRET. */
+    public static boolean isSecretUsed() {
+        return !isSet("UNIBUS_PROFILE") && isSet(Profile.SECRET_VARIABLE);
+    }
+
+    private static boolean isSet(String variable) {
+        return !System.getenv().getOrDefault(variable, "").isEmpty();
     }
 
     /** Returns whether the option is on the command line. */

@@ -31,13 +31,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code unibus profile}: shows profiles, without their seeds. */
+/** {@code unibus profile}: shows and exports profiles. */
 @Command(
         name = "profile",
         description =
-                "List and show the profiles that `unibus join` has saved. A profile holds an identity, the URLs of"
+                "List, show and export the profiles that `unibus join` has saved. A profile holds an identity, the URLs of"
                         + " its bus and their CA certificate.",
-        subcommands = {ProfileCommand.ListAll.class, ProfileCommand.Show.class},
+        subcommands = {ProfileCommand.ListAll.class, ProfileCommand.Show.class, ProfileCommand.Export.class},
         footer = {"", "Examples:", "  unibus profile list", "  unibus profile show"})
 public final class ProfileCommand extends BaseCommand {
     @Command(
@@ -56,6 +56,9 @@ public final class ProfileCommand extends BaseCommand {
         public void run() {
             List<Path> files = files();
             List<Profile> profiles = new ArrayList<>();
+            if (ProfileOption.isSecretUsed()) {
+                profiles.add(Profile.load());
+            }
             for (Path file : files) {
                 try {
                     profiles.add(Profile.load(file));
@@ -64,7 +67,7 @@ public final class ProfileCommand extends BaseCommand {
                 }
             }
             json.print(out(), profiles, ProfileCommand::writeFields, () -> printTable(profiles));
-            if (files.isEmpty()) {
+            if (files.isEmpty() && profiles.isEmpty()) {
                 tell(
                         spec.commandLine(),
                         "there is no profile in " + Profile.directory()
@@ -98,7 +101,7 @@ public final class ProfileCommand extends BaseCommand {
         private void printTable(List<Profile> profiles) {
             TextTable table = new TextTable("PROFILE", "USED", "ENDPOINT", "URLS");
             profiles.forEach(profile -> table.row(
-                    nameOf(profile.file()),
+                    nameOf(profile),
                     RoomSubcommand.yesNo(isUsed(profile)),
                     width.id(profile.identity().endpoint()),
                     String.join(",", urlsOf(profile))));
@@ -106,13 +109,8 @@ public final class ProfileCommand extends BaseCommand {
         }
     }
 
-    @Command(
-            name = "show",
-            description =
-                    "Show a profile: its file, endpoint, URLs, CA certificates and state directory. The private key is"
-                            + " never shown.",
-            footer = {"", "Examples:", "  unibus profile show", "  unibus profile show work --json"})
-    static final class Show extends BaseCommand {
+    /** A command about one profile. */
+    abstract static class OneProfileCommand extends BaseCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "PROFILE",
@@ -123,16 +121,40 @@ public final class ProfileCommand extends BaseCommand {
         @Mixin
         private final ProfileOption option = new ProfileOption();
 
+        final Profile load() {
+            if (file != null && option.isGiven()) {
+                throw new CommandLine.ParameterException(
+                        spec.commandLine(), "PROFILE and --profile both name the profile: give one of them");
+            }
+            return file == null ? option.load() : Profile.load(file);
+        }
+    }
+
+    @Command(
+            name = "export",
+            description = "Print a whole profile as one line, for the variable UNIBUS_PROFILE_SECRET. The line contains"
+                    + " the private key, so keep it secret.",
+            footer = {"", "Example:", "  unibus profile export worker"})
+    static final class Export extends OneProfileCommand {
+        @Override
+        public void run() {
+            out().println(load().export());
+        }
+    }
+
+    @Command(
+            name = "show",
+            description =
+                    "Show a profile: its file, endpoint, URLs, CA certificates and state directory. The private key is"
+                            + " never shown.",
+            footer = {"", "Examples:", "  unibus profile show", "  unibus profile show work --json"})
+    static final class Show extends OneProfileCommand {
         @Mixin
         private final JsonOption json = new JsonOption();
 
         @Override
         public void run() {
-            if (file != null && option.isGiven()) {
-                throw new CommandLine.ParameterException(
-                        spec.commandLine(), "PROFILE and --profile both name the profile: give one of them");
-            }
-            Profile profile = Profile.load(file == null ? option.file() : file);
+            Profile profile = load();
             Optional<String> state = stateOf(profile);
             json.print(
                     out(),
@@ -153,7 +175,7 @@ public final class ProfileCommand extends BaseCommand {
         }
 
         private void print(Profile profile, Optional<String> state) {
-            printLine("File", profile.file());
+            printLine(hasFile(profile) ? "File" : "Variable", profile.source());
             printLine("Endpoint", profile.identity().endpoint());
             profile.urls().forEach(url -> printLine("URL", url));
             profile.authorities().forEach(authority -> printLine("Authority", "SHA-256 " + fingerprint(authority)));
@@ -170,14 +192,22 @@ public final class ProfileCommand extends BaseCommand {
     }
 
     private static void writeFields(Profile profile, JsonWriter json) {
-        json.field("name", nameOf(profile.file()));
-        json.field("file", profile.file().toString());
+        json.field("name", nameOf(profile));
+        json.field(hasFile(profile) ? "file" : "variable", profile.source());
         json.field("used", isUsed(profile));
         json.field("endpoint", profile.identity().endpoint().nkey());
         json.strings("urls", urlsOf(profile));
         json.strings(
                 "authorities_sha256",
                 profile.authorities().stream().map(ProfileCommand::fingerprint).toList());
+    }
+
+    private static boolean hasFile(Profile profile) {
+        return !profile.source().equals(Profile.SECRET_VARIABLE);
+    }
+
+    private static String nameOf(Profile profile) {
+        return hasFile(profile) ? nameOf(profile.file()) : profile.source();
     }
 
     /** Returns the text that {@code --profile} takes for a file. */
@@ -187,7 +217,9 @@ public final class ProfileCommand extends BaseCommand {
     }
 
     private static boolean isUsed(Profile profile) {
-        return profile.file().equals(Profile.locate().toAbsolutePath());
+        return ProfileOption.isSecretUsed()
+                ? !hasFile(profile)
+                : profile.file().equals(Profile.locate().toAbsolutePath());
     }
 
     private static List<String> urlsOf(Profile profile) {

@@ -5,6 +5,7 @@ import io.unibus.client.ClientException;
 import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.ProblemException;
+import io.unibus.client.Profile;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
 import io.unibus.protocol.MemberRole;
@@ -54,11 +55,12 @@ final class RoomInviteCommand extends OneRoomCommand {
         json.print(out(), invited::writeFields, () -> print(List.of(invited)));
         if (isKnownToBeUnlisted(client)) {
             String asAdmin = peer().profile()
-                    .map(profile -> "--profile " + profile.file())
-                    .orElse("--identity FILE");
+                    .map(profile ->
+                            profile.source().equals(Profile.SECRET_VARIABLE) ? "" : " --profile " + profile.file())
+                    .orElse(" --identity FILE");
             new StderrNotices(spec.commandLine().getErr())
                     .tell(endpoint + " is not on the allowlist, so a node with bus-auth enforce refuses it: add it"
-                            + " with `unibus user add " + endpoint + " --handle NAME " + asAdmin + "`");
+                            + " with `unibus user add " + endpoint + " --handle NAME" + asAdmin + "`");
         }
     }
 

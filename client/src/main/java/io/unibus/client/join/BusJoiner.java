@@ -271,7 +271,7 @@ public final class BusJoiner {
         throw new ProblemException(
                 409,
                 "invitation-of-other-bus",
-                "The invitation is for the bus at " + string.urls().get(0) + ", but the profile " + profile.file()
+                "The invitation is for the bus at " + string.urls().get(0) + ", but the profile " + profile.source()
                         + " is of another, at " + profile.urls().get(0) + ", and stays as it is: join with a new"
                         + " profile, as with --profile NAME." + doubt);
     }

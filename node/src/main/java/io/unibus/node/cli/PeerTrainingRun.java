@@ -2,6 +2,7 @@ package io.unibus.node.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.unibus.cli.program.ChildPrograms;
 import io.unibus.protocol.JavaCrypto;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class PeerTrainingRun {
     }
 
     private static Process startNode() throws IOException {
-        return new ProcessBuilder(
+        return ChildPrograms.builder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",

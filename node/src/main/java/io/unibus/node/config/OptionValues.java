@@ -37,6 +37,7 @@ public final class OptionValues {
             "UNIBUS_URL",
             "UNIBUS_IDENTITY",
             "UNIBUS_PROFILE",
+            "UNIBUS_PROFILE_SECRET",
             "UNIBUS_STATE",
             "UNIBUS_CA",
             "UNIBUS_TRANSPORT",

@@ -1,5 +1,6 @@
 package io.unibus.node.demo;
 
+import io.unibus.cli.program.ChildPrograms;
 import io.unibus.client.UnibusClient;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
@@ -22,7 +23,7 @@ final class DoomedWorker implements AutoCloseable {
     }
 
     static DoomedWorker start(URI node, Path seedFile, RoomId room, String service) throws IOException {
-        return new DoomedWorker(new ProcessBuilder(
+        return new DoomedWorker(ChildPrograms.builder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",

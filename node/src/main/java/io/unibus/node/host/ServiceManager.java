@@ -1,5 +1,6 @@
 package io.unibus.node.host;
 
+import io.unibus.cli.program.ChildPrograms;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.concurrent.TimeUnit;
@@ -24,7 +25,7 @@ public final class ServiceManager {
             return;
         }
         try {
-            Process message = new ProcessBuilder("systemd-notify", "--ready") // Java cannot send to such a socket
+            Process message = ChildPrograms.builder("systemd-notify", "--ready") // Java cannot send to such a socket
                     .redirectOutput(Redirect.DISCARD)
                     .redirectError(Redirect.DISCARD)
                     .start();

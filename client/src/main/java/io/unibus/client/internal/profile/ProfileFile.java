@@ -2,13 +2,12 @@ package io.unibus.client.internal.profile;
 
 import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.state.DurableFiles;
-import io.unibus.client.internal.text.SavedText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.FileStore;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,17 +15,25 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
+import java.util.stream.Stream;
 
 /** Reads and writes the file of a profile. Others cannot open it at any time, and no reader sees a part of it. */
 public final class ProfileFile {
-    private static final int MAX_BYTES = 1 << 20;
-
     private ProfileFile() {}
 
     /** @throws IllegalArgumentException when the file holds no profile */
     public static ProfileText read(Path file) throws IOException {
-        byte[] content = SecretFile.read(file, MAX_BYTES, () -> requirePrivate(file));
-        return ProfileText.parse(SavedText.decode(content, MAX_BYTES));
+        return ProfileLine.parse(
+                ProfilePipe.isPipe(file)
+                        ? ProfilePipe.read(file, BoundedWaits.TIMEOUT)
+                        : SecretFile.read(file, ProfileLine.MAX_TEXT_BYTES, () -> requirePrivate(file)));
+    }
+
+    /** Returns whether a path stands for a pipe or an open descriptor, which has no lasting place. */
+    public static boolean isTransient(Path file) {
+        return ProfilePipe.isPipe(file)
+                || Stream.of("/dev/stdin", "/dev/fd", "/proc/self/fd").anyMatch(file::startsWith);
     }
 
     private static void requirePrivate(Path file) throws IOException {
@@ -34,19 +41,22 @@ public final class ProfileFile {
             throw new IOException("it is a directory, as Docker makes one for a mounted file that does not exist");
         }
         if (DurableFiles.isPosix(file) && !SecretFile.isPrivate(file, HostUser.id()) && !isMountedSecret(file)) {
-            throw new IOException("it is accessible to other users: run `chmod 600 " + file
-                    + "`, and if others may have read it, join with a new profile");
+            throw new IOException(
+                    "it is accessible to other users: run `chmod 600 " + file
+                            + "`, and if others may have read it, join with a new profile. In a container, mount it read-only with mode 0644 or 0444");
         }
     }
 
     /**
-     * Returns whether a file is mounted as Kubernetes and Docker Swarm mount secrets: by root, read-only, in memory. Their
-     * default modes let everybody in the container read it, and nobody there can change that.
+     * Returns whether a file is mounted read-only, as containers get their secrets. The usual modes let everybody in the container
+     * read it, and nobody there can change that. Others must not be able to write it outside, unless root keeps it in memory.
      */
     private static boolean isMountedSecret(Path file) {
         try {
-            FileStore store = Files.getFileStore(file);
-            return store.isReadOnly() && store.type().equals("tmpfs") && SecretFile.ownerOf(file) == 0;
+            return MountTable.isReadOnly(file)
+                    && (Collections.disjoint(
+                                    Files.getPosixFilePermissions(file), PosixFilePermissions.fromString("----w--w-"))
+                            || (Files.getFileStore(file).type().equals("tmpfs") && SecretFile.ownerOf(file) == 0));
         } catch (IOException e) {
             return false; // the table of mounts cannot be read
         }

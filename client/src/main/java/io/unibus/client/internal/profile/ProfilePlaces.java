@@ -1,10 +1,18 @@
 package io.unibus.client.internal.profile;
 
+import io.unibus.client.HostUser;
+import io.unibus.client.SecretFile;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.internal.state.DurableFiles;
 import io.unibus.client.internal.text.SavedText;
 import io.unibus.client.internal.text.TypedPath;
 import io.unibus.client.internal.text.UnclearTextException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -13,6 +21,8 @@ import java.util.regex.Pattern;
 public record ProfilePlaces(Map<String, String> environment) {
     /** Allows no dot, so that a name is neither taken for a file nor is that of a state directory. */
     private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}_-]+");
+
+    public static final String SECRET_VARIABLE = "UNIBUS_PROFILE_SECRET";
 
     public static ProfilePlaces ofProcess() {
         return new ProfilePlaces(System.getenv());
@@ -26,6 +36,17 @@ public record ProfilePlaces(Map<String, String> environment) {
     /** Returns the file of the profile that applies when a program names none. */
     public Path chosen() {
         return locate(variable("UNIBUS_PROFILE").orElse("default"));
+    }
+
+    /** Returns the profile that the environment holds, unless it names another. */
+    public Optional<String> secret() {
+        return variable("UNIBUS_PROFILE").isPresent() ? Optional.empty() : variable(SECRET_VARIABLE);
+    }
+
+    /** Returns whether the environment holds or names a profile, or the default one exists. */
+    public boolean hasProfile() {
+        return variable("UNIBUS_PROFILE").or(this::secret).isPresent()
+                || Files.exists(chosen(), LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Reads quotes, {@code ~} and {@code $HOME} as they are meant: no shell has seen the value in a unit or an env file. */
@@ -47,13 +68,56 @@ public record ProfilePlaces(Map<String, String> environment) {
      * @param key names the directory among those of the user's other profiles
      */
     public Path state(Path beside, String key) {
-        Path elsewhere =
-                base("XDG_STATE_HOME", ".local/state").resolve("unibus").resolve(key);
+        Path elsewhere = state(key);
         if (Files.exists(beside)) {
             return Files.isWritable(beside) ? beside : elsewhere;
         }
         Path parent = beside.getParent();
         return !Files.exists(elsewhere) && parent != null && Files.isWritable(parent) ? beside : elsewhere;
+    }
+
+    /** Returns the state directory of a profile that has no place beside it. */
+    public Path state(String key) {
+        return base("XDG_STATE_HOME", ".local/state").resolve("unibus").resolve(key);
+    }
+
+    /**
+     * Creates the directories above a state directory, and returns it. If a user has no writable home, and has chosen no other place,
+     * it returns a temporary one instead.
+     */
+    public Path prepare(Path state) throws IOException {
+        try {
+            ProfileFile.createParents(state);
+            if (!Files.isWritable(Files.exists(state) ? state : state.resolveSibling("."))) {
+                throw new AccessDeniedException(state.toString());
+            }
+            return state;
+        } catch (IOException e) {
+            // What was verified earlier must not be given up in silence.
+            if (variable("XDG_STATE_HOME").isPresent() || Files.exists(state) || !DurableFiles.isPosix(state)) {
+                throw e;
+            }
+            return temporary(String.valueOf(state.getFileName()));
+        }
+    }
+
+    private Path temporary(String key) throws IOException {
+        Path own = Path.of(
+                variable("TMPDIR").orElseGet(() -> System.getProperty("java.io.tmpdir")),
+                "unibus-state-" + HostUser.id());
+        Path state = own.resolve(key);
+        ProfileFile.createParents(state);
+        if (Files.isSymbolicLink(own)
+                || SecretFile.ownerOf(own) != HostUser.id()
+                || Files.getPosixFilePermissions(own).contains(PosixFilePermission.OTHERS_WRITE)) {
+            throw new IOException(own + " does not belong to this user alone");
+        }
+        if (!Files.exists(state)) {
+            ClientLog.warn(
+                    "there is no writable home, so the state is kept in {0}: set XDG_STATE_HOME to a volume to keep it longer",
+                    own);
+        }
+        return state;
     }
 
     private Path base(String name, String belowHome) {
@@ -66,7 +130,8 @@ public record ProfilePlaces(Map<String, String> environment) {
         return home.isAbsolute() ? home : Path.of("/");
     }
 
-    private Optional<String> variable(String name) {
+    /** Returns a variable, unless it is empty. */
+    public Optional<String> variable(String name) {
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
     }
 

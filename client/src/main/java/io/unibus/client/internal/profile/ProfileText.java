@@ -97,7 +97,8 @@ public record ProfileText(String seed, List<URI> urls, List<X509Certificate> aut
         }
     }
 
-    private static URI ofNode(URI url) {
+    /** Returns the URL of a node without a final slash, and refuses any other. */
+    public static URI ofNode(URI url) {
         if (!("http".equals(url.getScheme()) || "https".equals(url.getScheme()))
                 || url.getHost() == null
                 || url.getRawUserInfo() != null

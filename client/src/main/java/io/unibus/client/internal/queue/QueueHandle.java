@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.ResultWaiters;
+import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
@@ -115,7 +116,8 @@ final class QueueHandle implements JobHandle {
 
     @Override
     public CompletableFuture<JobResult> result() {
-        return results.resultOf(latest());
+        LedgerJob known = latest();
+        return SlotWatch.noted(results, known.terms().service(), results.resultOf(known));
     }
 
     @Override

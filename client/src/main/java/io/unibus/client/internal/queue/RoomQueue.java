@@ -7,6 +7,7 @@ import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.JobEngine;
+import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
@@ -334,7 +335,7 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public ServiceHandle work(ServiceOffer offer, JobHandler handler) {
-        return workers.add(offer, handler);
+        return workers.add(offer, SlotWatch.around(log.host().runtime(), results, offer, handler));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
 import io.unibus.client.call.CallPart;
 import io.unibus.client.internal.job.ResultWaiters;
+import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
@@ -139,7 +140,7 @@ final class JobResults {
 
         @Override
         public CompletableFuture<JobResult> result() {
-            return resultOf(job);
+            return SlotWatch.noted(JobResults.this, info().service(), resultOf(job));
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.DecodedMessage;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.HistoryFollower;
 import io.unibus.client.internal.runtime.BoundedWaits;
@@ -299,7 +300,7 @@ public final class RoomJobs implements JobEngine {
     @Override
     public ServiceHandle work(ServiceOffer offer, JobHandler handler) {
         refuseIf(offer.rateLimit().isPresent(), "rate limits");
-        return workers.add(offer, handler);
+        return workers.add(offer, SlotWatch.around(parts.runtime(), results, offer, handler));
     }
 
     @Override
