@@ -1,6 +1,9 @@
 import process from 'node:process';
+import { GatewayError } from './errors.js';
 import { Gateway, type Hello } from './gateway.js';
 import type { Hook } from './hook.js';
+import { withPipedProfile } from './pipe.js';
+import { keepRunning } from './restarts.js';
 import { type Policy, Room } from './room.js';
 import { type ErrorListener, Services } from './services.js';
 import { RequestedStream, type Stream } from './streams.js';
@@ -12,7 +15,7 @@ const UNCONNECTED_EXIT_MS = 1000;
 
 /** The signal gives up connecting; it has no effect on a bus that is connected. */
 export interface ConnectOptions extends Abortable {
-  /** The name or file of a profile from `unibus join`. By default `UNIBUS_PROFILE`, or else `default`. */
+  /** The name, file or pipe of a profile from `unibus join`. By default `UNIBUS_PROFILE`, `UNIBUS_PROFILE_SECRET`, or else `default`. */
   profile?: string | undefined;
   /** A seed file, in place of a profile. */
   identity?: string | undefined;
@@ -28,7 +31,7 @@ export interface ConnectOptions extends Abortable {
   args?: readonly string[] | undefined;
   /** The gateway's whole environment; by default that of this program. */
   env?: Record<string, string | undefined> | undefined;
-  /** Gets each line of the gateway's log, which by default goes to standard error. */
+  /** Gets each line of the gateway's log and each warning of this package, which by default go to standard error. */
   log?: ((line: string) => void) | undefined;
   /** Gets errors that nobody awaits, which by default go to standard error. */
   onError?: ErrorListener | undefined;
@@ -36,16 +39,34 @@ export interface ConnectOptions extends Abortable {
   wait?: boolean | undefined;
   /** Surrounds each outgoing and incoming call and job. */
   hook?: Hook | undefined;
+  /** How long connecting is tried again while no node answers. By default it fails at once. */
+  waitForNodeMs?: number | undefined;
+  /** Lets another gateway follow a lost one, with its services. What was under way fails as `outcome-unknown`. */
+  restartGateway?: boolean | undefined;
 }
 
 /** Starts `unibus gateway`, and resolves when it has connected. The bus keeps the program running until it is closed. */
 export async function connect(options: ConnectOptions = {}): Promise<Bus> {
   const { signal, executable = 'unibus', args = [], env, log = logLine, onError = logError, wait = false, hook } = options;
   signal?.throwIfAborted();
-  const named = (['profile', 'identity', 'url', 'ca', 'state'] as const).filter((name) => options[name] !== undefined);
-  const gateway = new Gateway({ executable, args: [...named.map((name) => `--${name}=${options[name]}`), ...args], env, log });
+  const { waitForNodeMs = 0, restartGateway } = options;
+  if (!(Number.isFinite(waitForNodeMs) && waitForNodeMs >= 0)) {
+    throw new RangeError(`The option waitForNodeMs must be a finite number of milliseconds from 0 on, not ${waitForNodeMs}`);
+  }
+  const environment = { ...(env ?? process.env) };
+  const piped = await withPipedProfile(environment, options);
+  const given = piped ? { ...options, profile: undefined } : options;
+  const named = (['profile', 'identity', 'url', 'ca', 'state'] as const).filter((name) => given[name] !== undefined);
+  const launch = { executable, args: [...named.map((name) => `--${name}=${given[name]}`), ...args], env: piped ?? environment, log };
+  const patience = waitForNodeMs > 0 ? [`--wait-for-node=${Math.ceil(waitForNodeMs / 1000)}s`] : [];
+  const gateway = new Gateway(log);
   try {
-    const hello = await gateway.hello({ signal });
+    const hello = await gateway.launch({ ...launch, args: [...launch.args, ...patience] }, { signal });
+    if (restartGateway && !hello.limits.waitingResults) {
+      // Older gateways give their streams the same names.
+      throw new GatewayError('gateway-incompatible', 'This command unibus cannot follow a lost gateway: install version 0.4 or newer');
+    }
+    if (restartGateway) keepRunning(gateway, launch);
     if (wait) gateway.checkWaiting();
     return new Bus(gateway, hello, { wait, hook, onError });
   } catch (error) {
@@ -62,7 +83,7 @@ function logError(error: unknown, { service }: { service: string }): void {
   console.error('unibus: in the service %s:', service, error);
 }
 
-/** One identity's connection. It reconnects to nodes by itself, and ends only with its gateway. */
+/** One identity's connection. It reconnects to nodes by itself, and ends only with its last gateway. */
 export class Bus implements AsyncDisposable {
   /** The public name of this identity. */
   readonly endpoint: string;
@@ -109,6 +130,7 @@ export class Bus implements AsyncDisposable {
   /** Joins the rooms that these endpoints invite to, from now on. Each is told as the event `room-joined`. */
   async acceptInvitationsFrom(endpoints: readonly string[], options?: Abortable): Promise<void> {
     await this.#gateway.request('invitations.accept', { ...options, from: endpoints });
+    for (const endpoint of endpoints) this.#gateway.inviters.add(endpoint);
   }
 
   /** Makes the secret `string` with which the newcomer of this name runs `unibus join`. */
@@ -130,7 +152,7 @@ export class Bus implements AsyncDisposable {
   }
 
   /**
-   * Waits until the bus is closed, which aborting the signal does. Rejects if the gateway dies.
+   * Waits until the bus is closed, which aborting the signal does. Rejects if the gateway dies, and no other follows.
    * If the last service ends with an error such as `removed`, this rejects with it once no handler runs and no stream listens.
    * With `drainMs`, SIGTERM and SIGINT close the bus too, and closing gives running handlers that time. A second SIGINT ends the program.
    */

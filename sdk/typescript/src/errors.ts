@@ -63,7 +63,7 @@ export class BulkSubmitError extends UnibusError {
   }
 }
 
-/** The gateway is not there: `gateway-missing`, `gateway-lost`, `gateway-incompatible` or `closed`. */
+/** The gateway is not there: `gateway-missing`, `gateway-lost`, `gateway-incompatible`, `closed`, or `outcome-unknown` at a restart. */
 export class GatewayError extends UnibusError {
   override name = 'GatewayError';
 }

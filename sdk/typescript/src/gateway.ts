@@ -3,6 +3,7 @@ import { LineBatch } from './batch.js';
 import { Budget } from './budget.js';
 import { GatewayError, UnibusError } from './errors.js';
 import { GatewayProcess, type Launch } from './process.js';
+import { ResultWaits } from './results.js';
 import { WaitingShares } from './shares.js';
 import type { Abortable } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
@@ -13,6 +14,7 @@ const PROTOCOL = 1;
 const DRAIN_MS = 10_000;
 /** Other lines are written at once: a program may exit or compute right after a `publish`, `confirm`, `progress` or `finish`. */
 const BATCHED_METHODS = new Set(['request', 'call']);
+const OFFERS = new Set(['serve', 'work']);
 /** The gateway's default for `request`. Other calls have no limit by default. */
 const REQUEST_TIMEOUT_MS = 30_000;
 
@@ -32,8 +34,9 @@ export interface Receiver {
  * The budget that a request waits for. Parts have their own, so that open requests cannot hold up the answers that they wait for.
  * Endless streams wait for none: it could be for ever, and the gateway's refusal says more. Nor does a handler's answer, which
  * the gateway always takes. Calls that wait for a worker have their own, so that they keep nothing else out.
+ * Waits for results are limited by {@link ResultWaits}.
  */
-export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer' | 'waiting';
+export type Lane = 'request' | 'part' | 'stream' | 'endless' | 'answer' | 'waiting' | 'result';
 
 export interface Hello {
   protocol: number;
@@ -43,13 +46,23 @@ export interface Hello {
   waits?: boolean;
   ports?: boolean;
   files?: boolean;
-  limits: { lineBytes: number; requests: number; requestBytes: number; streams: number; waitingCalls?: number; waitingBytes?: number };
+  limits: {
+    lineBytes: number;
+    requests: number;
+    requestBytes: number;
+    streams: number;
+    waitingCalls?: number;
+    waitingBytes?: number;
+    waitingResults?: number;
+  };
 }
 
 interface Exchange {
   receiver: Receiver;
   lane?: Lane;
   isWritten: boolean;
+  /** The line of a service, which a gateway gets again when it follows a lost one. */
+  offer?: string | undefined;
   release(): void;
 }
 
@@ -65,13 +78,18 @@ interface Line {
 export class Gateway {
   /** Is called when an endless stream has ended. */
   onListenerEnd: () => void = ignore;
-  readonly #process: GatewayProcess;
+  /** If it is set, a lost process is not the end: requests wait for the next {@link launch}. */
+  onLost: ((reason: GatewayError, next: GatewayProcess) => void) | undefined;
+  /** The endpoints whose invitations are accepted. */
+  readonly inviters = new Set<string>();
+  #process = this.#nextProcess();
   readonly #lines = new LineBatch((lines) => this.#process.write(lines));
-  readonly #log: Launch['log'];
+  readonly log: Launch['log'];
   readonly #exchanges = new Map<StreamId, Exchange>();
   readonly #ended = deferred();
   #budgets: Partial<Record<Lane, Budget>> = {};
   #shares: WaitingShares | undefined;
+  #results: ResultWaits | undefined;
   #lineBytes = Number.POSITIVE_INFINITY;
   #hasQueues = false;
   #hasPorts = false;
@@ -79,15 +97,8 @@ export class Gateway {
   #lastId = 0;
   #refusal: GatewayError | undefined;
 
-  constructor(launch: Launch) {
-    this.#log = launch.log;
-    this.#process = new GatewayProcess(launch, (line) => this.#receive(line));
-    void this.#process.ended.then((reason) => {
-      if (this.#refusal) this.#ended.resolve();
-      else this.#ended.reject(reason);
-      this.#refusal ??= reason;
-      for (const id of this.#exchanges.keys()) this.forget(id)?.fail(this.#refusal);
-    });
+  constructor(log: Launch['log']) {
+    this.log = log;
   }
 
   /** Resolves after {@link close}, and rejects if the gateway ends by itself. */
@@ -104,14 +115,25 @@ export class Gateway {
     return [...this.#exchanges.values()].some(({ lane }) => lane === 'endless');
   }
 
-  /** Waits until the gateway has connected, and adopts its limits. */
-  async hello(options: Abortable): Promise<Hello> {
-    const hello = await this.request<Hello>('hello', { ...options });
+  /** Starts the process, waits until it has connected, and gives it the services of a lost one. */
+  async launch(launch: Launch, options: Abortable): Promise<Hello> {
+    this.#process.start(launch, (line) => this.#receive(line));
+    const hello = await this.request<Hello>('hello', { ...options }, 'answer');
     if (hello.protocol !== PROTOCOL) {
       const message = `unibus ${hello.version} speaks protocol ${hello.protocol}, and this package ${PROTOCOL}: install the package of that version`;
       throw new GatewayError('gateway-incompatible', message);
     }
-    const { lineBytes, requests, requestBytes, streams, waitingCalls = 0, waitingBytes = 0 } = hello.limits;
+    if (!this.onLost) this.#adoptLimits(hello);
+    for (const exchange of this.#exchanges.values()) {
+      if (!exchange.offer || exchange.isWritten) continue;
+      exchange.isWritten = true;
+      this.#lines.add(exchange.offer, true);
+    }
+    return hello;
+  }
+
+  #adoptLimits(hello: Hello): void {
+    const { lineBytes, requests, requestBytes, streams, waitingCalls = 0, waitingBytes = 0, waitingResults } = hello.limits;
     this.#lineBytes = lineBytes;
     this.#budgets = {
       request: new Budget((requests - streams) / 2, requestBytes / 4),
@@ -122,7 +144,41 @@ export class Gateway {
     this.#hasQueues = hello.queues ?? false;
     this.#hasPorts = hello.ports ?? false;
     this.hasFiles = hello.files ?? false;
-    return hello;
+    if (waitingResults) this.#results = new ResultWaits(waitingResults, (params) => this.request('jobs.wait', params, 'result'));
+  }
+
+  #nextProcess(): GatewayProcess {
+    const next = new GatewayProcess();
+    void next.ended.then((reason) => (this.onLost && !this.#refusal ? this.#interrupt(reason) : this.#end(reason)));
+    return next;
+  }
+
+  #end(reason: GatewayError): void {
+    this.#refusal ??= reason;
+    if (this.isClosed) this.#ended.resolve();
+    else this.#ended.reject(this.#refusal);
+    for (const id of this.#exchanges.keys()) this.forget(id)?.fail(this.#refusal);
+  }
+
+  /** Keeps the services for the next process, and fails all else. */
+  #interrupt(lost: GatewayError): void {
+    const unknown = new GatewayError('outcome-unknown', `The operation may or may not have taken effect. ${lost.message}`);
+    const failures = new Map<StreamId, GatewayError>();
+    for (const [id, exchange] of this.#exchanges) {
+      if (exchange.offer) exchange.isWritten = false;
+      else failures.set(id, exchange.isWritten && exchange.lane && exchange.lane !== 'endless' ? unknown : lost);
+    }
+    // Freed budgets write the lines that waited, which must not reach the next process. What receivers then write must reach it.
+    const receivers = [...failures].map(([id, error]) => ({ receiver: this.forget(id), error }));
+    this.#lines.flush();
+    this.#process = this.#nextProcess();
+    for (const { receiver, error } of receivers) receiver?.fail(error);
+    this.onLost?.(lost, this.#process);
+  }
+
+  /** Waits for the result of a job. */
+  result<T>(params: Abortable & Fields): Promise<T> {
+    return (this.#results?.wait(params) ?? this.request('jobs.wait', params)) as Promise<T>;
   }
 
   /** Refuses options of queues if the gateway would ignore them. */
@@ -181,7 +237,7 @@ export class Gateway {
       );
     }
     const budget = this.#budgets[lane];
-    const exchange = { receiver, lane, isWritten: false, release: ignore };
+    const exchange = { receiver, lane, isWritten: false, offer: OFFERS.has(method) ? line : undefined, release: ignore };
     const start = (remainingMs?: number) => {
       exchange.isWritten = true;
       this.#lines.add(remainingMs ? withTimeout(line, remainingMs) : line, !BATCHED_METHODS.has(method));
@@ -221,16 +277,19 @@ export class Gateway {
 
   /** Cancels a request. One that was written stays open until the gateway has answered. */
   cancel(stream: StreamId): void {
-    if (this.#exchanges.get(stream)?.isWritten) this.#notify('cancel', { stream });
+    const exchange = this.#exchanges.get(stream);
+    if (exchange?.isWritten) this.#notify('cancel', { stream });
+    else if (exchange?.offer) this.forget(stream)?.end({});
     else this.forget(stream);
+    if (exchange) exchange.offer = undefined;
   }
 
   /** Refuses further requests, ends the endless streams, lets the gateway send what was published, and waits for its end. */
-  async close(timeoutMs?: number): Promise<void> {
-    this.#refusal ??= new GatewayError('closed', 'The bus is closed');
-    for (const [id, { lane }] of this.#exchanges) {
+  async close(timeoutMs?: number, reason = new GatewayError('closed', 'The bus is closed')): Promise<void> {
+    this.#refusal ??= reason;
+    for (const [id, { lane, isWritten }] of this.#exchanges) {
       if (lane !== 'endless') continue;
-      this.cancel(id);
+      if (isWritten) this.cancel(id);
       this.forget(id)?.fail(this.#refusal);
     }
     await settled(Promise.all([this.#budgets.request?.drained(), this.#budgets.part?.drained()]), DRAIN_MS);
@@ -251,7 +310,7 @@ export class Gateway {
       else if (method === 'end') receiver?.endItems?.();
       else if (method === 'cancelled') receiver?.fail(decodeError(params.error));
     } else if (id === undefined || id === null) {
-      this.#log(text); // such as a warning of the Java machine
+      this.log(text); // such as a warning of the Java machine
     } else if (error) {
       this.forget(id)?.fail(decodeError(error));
     } else {

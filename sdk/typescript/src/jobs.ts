@@ -20,7 +20,7 @@ export function jobOf(request: RoomRequest, contents: Contents, fields: JobField
     ...fields,
     async result({ timeoutMs, signal } = {}) {
       const start = performance.now();
-      const result = await request<WithJson<JobResult>>('jobs.wait', { id, timeoutMs, takesFiles: true, signal });
+      const result = await request<WithJson<JobResult>>('jobs.wait', { id, service: fields.service, timeoutMs, takesFiles: true, signal });
       return await contents.load(result, { signal, timeoutMs: timeoutMs && Math.max(1, Math.ceil(start + timeoutMs - performance.now())) });
     },
     content: async (options) =>

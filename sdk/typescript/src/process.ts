@@ -1,6 +1,5 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import process from 'node:process';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { GatewayError } from './errors.js';
@@ -15,7 +14,7 @@ const QUOTED_LOG_LINES = 10;
 export interface Launch {
   executable: string;
   args: readonly string[];
-  env: Record<string, string | undefined> | undefined;
+  env: Record<string, string | undefined>;
   log(line: string): void;
 }
 
@@ -29,14 +28,16 @@ export function locate(executable: string): string {
 
 /** The child process, as lines in and out. It ends with its input, and so with this program, however that ends. */
 export class GatewayProcess {
-  readonly #child: ChildProcessWithoutNullStreams;
   readonly #ended = deferred<GatewayError>();
   readonly #lastLog: string[] = [];
+  readonly #earlyLines: string[] = [];
+  #child: ChildProcessWithoutNullStreams | undefined;
 
-  constructor({ executable, args, env, log }: Launch, onLine: (line: string) => void) {
+  /** Starts the process, which gets the lines that were written before too. */
+  start({ executable, args, env, log }: Launch, onLine: (line: string) => void): void {
     // Detached, so that Ctrl-C reaches only the program, which may still want the bus while it shuts down.
     const child = spawn(locate(executable), ['gateway', '--stdio', ...args], {
-      env: { ...(env ?? process.env), GATEWAY_IGNORE_SIGNALS: '1' },
+      env: { ...env, GATEWAY_IGNORE_SIGNALS: '1' },
       detached: true,
     });
     this.#child = child;
@@ -44,6 +45,7 @@ export class GatewayProcess {
     if (child.pid === undefined) return;
 
     child.stdin.on('error', ignore); // the exit that follows says more than a broken pipe
+    for (const line of this.#earlyLines.splice(0)) this.write(line);
     readLines(child.stdout, onLine);
     readLines(child.stderr, (line) => {
       if (this.#lastLog.push(line) > QUOTED_LOG_LINES) this.#lastLog.shift();
@@ -64,12 +66,15 @@ export class GatewayProcess {
   }
 
   write(line: string): void {
-    if (this.#child.pid !== undefined && this.#child.stdin.writable) this.#child.stdin.write(`${line}\n`);
+    if (!this.#child) this.#earlyLines.push(line);
+    else if (this.#child.pid !== undefined && this.#child.stdin.writable) this.#child.stdin.write(`${line}\n`);
   }
 
   /** Ends the input, and kills a gateway that outstays its time. */
   async stop(timeoutMs = EXIT_MS): Promise<void> {
-    if (this.#child.pid !== undefined) {
+    if (!this.#child) {
+      this.#ended.resolve(new GatewayError('gateway-lost', 'The unibus gateway did not start'));
+    } else if (this.#child.pid !== undefined) {
       this.#child.stdin.end();
       await settled(this.ended, timeoutMs);
       this.#child.kill('SIGKILL');

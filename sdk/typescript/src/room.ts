@@ -6,6 +6,7 @@ import type { JsonCallHandler, QueueJobHandler } from './incoming.js';
 import { type Change, type JobFields, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
 import type { WithJson } from './json.js';
 import type { ErrorListener, Service, Services } from './services.js';
+import { SlotWatch } from './slots.js';
 import { type Call, type HalfCloseCall, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';
 import type {
   Abortable,
@@ -248,7 +249,10 @@ export class Room {
     await this.#request('rooms.delete', { ...options });
   }
 
-  readonly #request: RoomRequest = (method, params) => this.#gateway.request(method, this.#params(params));
+  readonly #request: RoomRequest = (method, params) =>
+    method === 'jobs.wait'
+      ? SlotWatch.noted(this.roomId, params.service, this.#gateway.result(this.#params({ ...params, service: undefined })))
+      : this.#gateway.request(method, this.#params(params));
 
   #open(service: string, fields: Fields, options: CallOptions | undefined): RequestedStream<WithJson<Content>> {
     const params = this.#callParams(service, fields, options);

@@ -2,6 +2,7 @@ import { GatewayError } from './errors.js';
 import type { Gateway } from './gateway.js';
 import type { Around } from './hook.js';
 import { type CallHandler, IncomingStream } from './incoming.js';
+import { SlotWatch } from './slots.js';
 import type { OfferOptions } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
 
@@ -48,6 +49,7 @@ export class Services {
   ): Promise<Service> {
     const gateway = this.#gateway;
     const running = new Map<IncomingStream, Promise<void>>();
+    const slots = method === 'work' ? new SlotWatch(params, gateway.log) : undefined;
     const opened = deferred();
     const closed = deferred();
     let isWithdrawn = false;
@@ -71,7 +73,8 @@ export class Services {
       item(value) {
         const stream = new IncomingStream(gateway, value);
         if (isOver) return stream.cancel('The service was closed');
-        const answered = stream.answer(() => handler(stream), around(stream), report);
+        const answer = () => stream.answer(() => handler(stream), around(stream), report);
+        const answered = slots ? slots.run(answer) : answer();
         running.set(
           stream,
           answered.then(() => void running.delete(stream)),

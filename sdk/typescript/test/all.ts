@@ -8,6 +8,7 @@ import './json.js';
 import './workers.js';
 import './hook.js';
 import './lifetime.js';
+import './deployment.js';
 import './examples.js';
 import './guides.js';
 import './testing.js';

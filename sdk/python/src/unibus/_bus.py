@@ -11,6 +11,7 @@ from typing import Any
 from . import _wire
 from ._connection import Connection, Link, Settings, require
 from ._hooks import Hook
+from ._launch import Launch
 from ._room import Room
 from ._services import GRACE_SECONDS
 from ._sigterm import on_sigterm
@@ -33,11 +34,14 @@ def connect(
     timeout: float | None = 120.0,
     wait: bool = False,
     hook: Hook | None = None,
+    wait_for_node: float = 0,
+    restart_gateway: bool = False,
 ) -> Connecting:
     """Starts ``unibus gateway --stdio`` and connects. Use it with ``async with``, or await it and call `Bus.aclose` later.
 
     Args:
-        profile: The name or file of a profile; by default that of ``UNIBUS_PROFILE``, or the one that ``unibus join`` made.
+        profile: The name, file or pipe of a profile; by default that of ``UNIBUS_PROFILE`` or ``UNIBUS_PROFILE_SECRET``,
+            or the one that ``unibus join`` made.
         identity: A seed file, instead of a profile.
         url: A node's URL.
         ca: A file with the authorities of the nodes' certificates.
@@ -47,10 +51,13 @@ def connect(
         timeout: The seconds that the start may take. In a checkout, the first start builds the jar.
         wait: Whether calls wait for a worker with a free slot, unless they say otherwise.
         hook: Surrounds each outgoing and incoming call and job, for logs, metrics and traces.
+        wait_for_node: The seconds for which connecting is tried again while no node answers. They are added to `timeout`.
+        restart_gateway: Whether another gateway follows a lost one, with its services. What was under way fails as ``outcome-unknown``.
     """
     named = {"profile": profile, "identity": identity, "url": url, "ca": ca, "state": state}
-    given = [f"--{name}={os.fspath(value)}" for name, value in named.items() if value is not None]
-    return Connecting(Settings([os.fspath(executable), "gateway", "--stdio", *given, *options], timeout, wait, hook))
+    launch = Launch(os.fspath(executable), {name: os.fspath(value) for name, value in named.items() if value is not None}, list(options))
+    _wire.millis(wait_for_node)  # refuses what is no duration
+    return Connecting(Settings(launch, timeout, wait, hook, wait_for_node or 0, restart_gateway))
 
 
 class Connecting:
@@ -154,7 +161,7 @@ class Bus:
         return self._link.on_loop(lambda connection: Stream(connection.gateway, connection.gateway.begin("events", {}), _wire.event))
 
     async def run(self, *, drain: float | None = None) -> None:
-        """Waits until the bus is closed, while its services work. Raises `GatewayError` if the gateway dies.
+        """Waits until the bus is closed, while its services work. Raises `GatewayError` if the gateway dies, and no other follows.
 
         If the last service ends with an error such as ``removed``, this raises it once no handler runs and no stream listens.
 

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Any, Protocol, TypeVar
 
 from ._errors import GatewayError
 from ._gateway import Gateway
 from ._hooks import Hook
+from ._launch import Launch
+from ._restarts import Restarts
+from ._results import ResultWaits
 from ._services import Service
 from ._wire import Json
 
@@ -18,10 +21,12 @@ _T = TypeVar("_T")
 
 @dataclass(frozen=True, slots=True)
 class Settings:
-    command: Sequence[str]
+    launch: Launch
     timeout: float | None
     wait: bool
     hook: Hook | None
+    wait_for_node: float
+    restart_gateway: bool
 
 
 class Link(Protocol):
@@ -57,24 +62,41 @@ class Connection:
         self.hello = hello
         self.gateway = gateway
         self.services: set[Service] = set()
+        limits = hello["limits"]
+        if settings.restart_gateway and "waiting_results" not in limits:  # older gateways give their streams the same names
+            raise GatewayError("gateway-version", "this command `unibus` cannot follow a lost gateway: install version 0.4 or newer")
+        self._restarts = Restarts(gateway, settings.launch, settings.timeout) if settings.restart_gateway else None
+        self._results = ResultWaits(gateway, limits.get("waiting_results", limits["requests"] // 2))
         self._closed = False
         self._draining: asyncio.Task[None] | None = None
 
     @staticmethod
     async def start(settings: Settings) -> Connection:
+        command, environment = await settings.launch.prepare(settings.wait_for_node)
+        timeout = None if settings.timeout is None else settings.timeout + settings.wait_for_node
         gateway = Gateway()
         try:
-            return Connection(settings, gateway, await asyncio.wait_for(gateway.start(settings.command), settings.timeout))
+            return Connection(settings, gateway, await asyncio.wait_for(gateway.start(command, environment), timeout))
         except BaseException as error:
-            gateway.kill()  # it has nothing to deliver
+            gateway.process.kill()  # it has nothing to deliver
             await gateway.close()
             if isinstance(error, asyncio.TimeoutError):
                 advice = "try `unibus status`, or give connect() a longer timeout"
-                raise GatewayError("gateway-timeout", f"the gateway did not connect within {settings.timeout} s: {advice}") from None
+                raise GatewayError("gateway-timeout", f"the gateway did not connect within {timeout} s: {advice}") from None
             raise
 
     def request(self, method: str, params: Json) -> Awaitable[Json]:
+        if method == "jobs.wait":
+            return self._results.wait(params)
+        if method == "invitations.accept":
+            return self._accept(params)
         return self.gateway.request(method, params)
+
+    async def _accept(self, params: Json) -> Json:
+        result = await self.gateway.request("invitations.accept", params)
+        if self._restarts:
+            self._restarts.inviters.update(params["from"])
+        return result
 
     def on_loop(self, work: Callable[[Connection], _T]) -> _T:
         self.gateway.home.check()
@@ -96,6 +118,8 @@ class Connection:
             closer = closer or asyncio.current_task()
             await asyncio.gather(*(service._close(grace, closer) for service in list(self.services)))
         finally:
+            if self._restarts:
+                self._restarts.close()
             await self.gateway.close()
             self._closed = True
 

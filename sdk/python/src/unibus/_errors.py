@@ -54,7 +54,7 @@ class JobSleep(BaseException):
 class GatewayError(UnibusError):
     """The gateway cannot be used: ``gateway-missing``, ``gateway-lost``, ``gateway-timeout``, ``gateway-version`` or ``closed``.
 
-    What was under way may have taken effect.
+    What was under way may have taken effect. With `restart_gateway`, it fails as ``outcome-unknown``, and the bus goes on.
     """
 
 

@@ -51,6 +51,8 @@ class Exchange:
         self.size = len(line)
         self.waits_for: tuple[str, str] | None = None
         """The room and the service, if this is a call with `wait`."""
+        self.offer = line if method in ("serve", "work") else b""
+        """The line that a gateway gets again when it follows a lost one."""
         self.awaited = False
         self.opened = False
         self.cancelled = False

@@ -9,7 +9,7 @@ import itertools
 import json
 import logging
 from collections import deque
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 
 from . import _wire
 from ._errors import GatewayError, UnibusError, error_of
@@ -26,13 +26,13 @@ _HANDOVER_SECONDS = 10.0
 _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work"})
 _STREAMS = _LISTENERS | {"history", "call", "files.read"}
-_PARTS = frozenset({"send", "finish", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
+_PARTS = frozenset({"hello", "send", "finish", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.
 _BATCHED = frozenset({"request", "publish"})
 
 
 class Gateway:
-    """One gateway process and its open exchanges.
+    """One gateway process at a time, and its open exchanges.
 
     Its output is always read, since the gateway sends only a window ahead of the acknowledgements. Requests wait here, in order, while the
     gateway has as many as it takes. They also wait for an earlier listener that the program did not await, so that it sees what they cause.
@@ -41,7 +41,10 @@ class Gateway:
     def __init__(self) -> None:
         self.home = Home()
         self.ended: asyncio.Future[None] = self.home.loop.create_future()
-        self._process = GatewayProcess(self._receive, self._on_end)
+        self.process = GatewayProcess(self._receive, self._on_end)
+        self.on_lost: Callable[[GatewayProcess, str], None] | None = None
+        """If it is set, a lost process is not the end: requests wait for the next `start`."""
+        self._kept_offers: list[Exchange] = []
         self._ids = itertools.count(1)
         self._open: dict[int | str, Exchange] = {}
         self._incoming: dict[int | str, Exchange] = {}
@@ -61,28 +64,32 @@ class Gateway:
         self._run_may_end = asyncio.Event()
         self._failure: GatewayError | None = None
 
-    async def start(self, command: Sequence[str]) -> Json:
-        """Starts the process, and returns its answer to ``hello``."""
-        await self._process.start(command)
-        hello = await self.request("hello", {})
+    async def start(self, command: Sequence[str], environment: Mapping[str, str]) -> Json:
+        """Starts the process, gives it the services of a lost one, and returns its answer to ``hello``."""
+        greeting = self.begin("hello", {})
+        await self.process.start(command, environment)
+        await greeting.until()
+        greeting.check()
+        hello = greeting.result or {}
         if hello["protocol"] != _PROTOCOL:
             raise GatewayError("gateway-version", f"unibus {hello['version']} speaks another protocol: install the package of that release")
-        self._limits = hello["limits"]
-        self.has_half_close = bool(hello.get("ports"))
-        self._waiting_calls = WaitingCalls(self.home.loop, self._limits.get("waiting_calls", 0), self._limits.get("waiting_bytes", 0))
+        if not self.on_lost:
+            limits = self._limits = hello["limits"]
+            self.has_half_close = bool(hello.get("ports"))
+            self._waiting_calls = WaitingCalls(self.home.loop, limits.get("waiting_calls", 0), limits.get("waiting_bytes", 0))
+        while self._kept_offers:
+            self._requests.appendleft(self._kept_offers.pop())
+        self._write_waiting()
         return hello
 
-    async def close(self) -> None:
+    async def close(self, reason: GatewayError | None = None) -> None:
         """Hands over the publishes that wait here, and ends the process, which still answers what it can."""
-        self._failure = self._failure or GatewayError("closed", "the bus is closed")
+        self._failure = self._failure or reason or GatewayError("closed", "the bus is closed")
         try:
             if last := next((each for each in reversed(self._requests) if each.method == "publish"), None):
                 await last.at_most(_HANDOVER_SECONDS, lambda: not last.unwritten)
         finally:
-            await self._process.stop()
-
-    def kill(self) -> None:
-        self._process.kill()
+            await self.process.stop()
 
     async def until_closed(self) -> None:
         """Also raises the error that has ended the last service, once no handler runs and nothing else listens."""
@@ -140,6 +147,8 @@ class Gateway:
                 self._write(exchange)
             else:
                 self._waiting_calls.hold(exchange, params["timeout_ms"])
+        elif self._is_uncounted(exchange):
+            self._write(exchange)
         else:
             queue = self._queue_of(exchange)
             queue.append(exchange)
@@ -158,14 +167,17 @@ class Gateway:
             self._run_may_end.set()
 
     def acknowledge(self, exchange: Exchange, seq: int) -> None:
-        self._process.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
+        self.process.write(_wire.line({"method": "ack", "params": {"stream": exchange.id, "seq": seq}}))
 
     def cancel(self, exchange: Exchange) -> None:
         if exchange.cancelled:
             return
         exchange.cancelled = True
         if exchange.id in self._open or exchange.id in self._incoming:
-            self._process.write(_wire.line({"method": "cancel", "params": {"stream": exchange.id}}))
+            self.process.write(_wire.line({"method": "cancel", "params": {"stream": exchange.id}}))
+        elif exchange in self._kept_offers:
+            self._kept_offers.remove(exchange)
+            exchange.fail(UnibusError("cancelled", "cancelled while there was no gateway"))
         elif exchange.unwritten and not exchange.ended:
             (self._waiting_calls if exchange.waits_for else self._queue_of(exchange)).remove(exchange)
             exchange.fail(UnibusError("cancelled", "cancelled before it was sent"))
@@ -184,7 +196,11 @@ class Gateway:
             self.cancel(self._abandoned.popleft())
 
     def _has_listeners(self) -> bool:
-        return any(each.method in _LISTENERS for each in itertools.chain(self._open.values(), self._requests))
+        return any(each.method in _LISTENERS for each in itertools.chain(self._open.values(), self._requests, self._kept_offers))
+
+    def _is_uncounted(self, exchange: Exchange) -> bool:
+        """Returns whether the gateway counts a request apart, and `ResultWaits` keeps to that limit."""
+        return exchange.method == "jobs.wait" and "waiting_results" in self._limits
 
     def _queue_of(self, exchange: Exchange) -> deque[Exchange]:
         return self._parts if exchange.method in _PARTS else self._calls if exchange.method == "call" else self._requests
@@ -219,7 +235,7 @@ class Gateway:
 
     def _write(self, exchange: Exchange) -> None:
         self._open[exchange.id] = exchange
-        write = self._process.write_soon if exchange.method in _BATCHED else self._process.write
+        write = self.process.write_soon if exchange.method in _BATCHED else self.process.write
         write(exchange.unwritten)
         exchange.unwritten = b""
         exchange.wake()
@@ -233,8 +249,8 @@ class Gateway:
                 else:
                     self._on_response(message)
         except (ValueError, KeyError, TypeError, AttributeError) as error:
-            self._on_end(f"wrote a line that is not of its protocol ({type(error).__name__})")
-            self._process.kill()
+            self.process.kill()
+            self.process.give_up(f"wrote a line that is not of its protocol ({type(error).__name__})")
         self._write_waiting()
 
     def _on_notification(self, method: str, params: Json) -> None:
@@ -261,13 +277,7 @@ class Gateway:
         if exchange is None:
             _log.warning("the gateway answered no open request: %s", error)
             return
-        if exchange.waits_for:
-            self._waiting_calls.release(exchange)
-        else:
-            self._open_requests -= 1
-            self._open_bytes -= exchange.size
-            self._open_streams -= exchange.method in _STREAMS
-            self._opening.discard(exchange.id)
+        self._free_space(exchange)
         if exchange.method in _LISTENERS:
             if exchange.method in ("serve", "work") and (exchange.opened or not exchange.awaited):
                 self._service_error = None if exchange.cancelled else error
@@ -277,13 +287,44 @@ class Gateway:
         else:
             exchange.succeed(message.get("result") or {})
 
+    def _free_space(self, exchange: Exchange) -> None:
+        if exchange.waits_for:
+            self._waiting_calls.release(exchange)
+        elif not self._is_uncounted(exchange):
+            self._open_requests -= 1
+            self._open_bytes -= exchange.size
+            self._open_streams -= exchange.method in _STREAMS
+            self._opening.discard(exchange.id)
+
     def _on_end(self, how: str) -> None:
-        self._failure = self._failure or GatewayError("gateway-lost", f"the gateway {how}")
-        exchanges = [*self._open.values(), *self._incoming.values(), *self._parts, *self._requests, *self._calls]
-        for collection in (self._open, self._incoming, self._parts, self._requests, self._calls):
-            collection.clear()
-        for exchange in exchanges + self._waiting_calls.remove_all():
+        lost = GatewayError("gateway-lost", f"the gateway {how}")
+        if self.on_lost and not self._failure:
+            self.on_lost(self.process, how)
+            self.process = GatewayProcess(self._receive, self._on_end)
+            self._interrupt(lost)
+            return
+        self._failure = self._failure or lost
+        for exchange in self._remove_all():
             exchange.fail(self._failure)
         if not self.ended.done():
             self.ended.set_result(None)
         self._run_may_end.set()
+
+    def _interrupt(self, lost: GatewayError) -> None:
+        """Keeps the services for the next process, and fails all else."""
+        unknown = GatewayError("outcome-unknown", f"the operation may or may not have taken effect, since {lost.message}")
+        under_way = {each for each in self._open.values() if each.method not in _LISTENERS}
+        for exchange in self._remove_all():
+            if exchange.offer and not exchange.cancelled:
+                exchange.unwritten = exchange.offer
+                self._kept_offers.append(exchange)
+            else:
+                exchange.fail(unknown if exchange in under_way else lost)
+
+    def _remove_all(self) -> list[Exchange]:
+        for exchange in self._open.values():
+            self._free_space(exchange)
+        exchanges = [*self._open.values(), *self._incoming.values(), *self._parts, *self._requests, *self._calls, *self._kept_offers]
+        for collection in (self._open, self._incoming, self._parts, self._requests, self._calls, self._kept_offers):
+            collection.clear()
+        return exchanges + self._waiting_calls.remove_all()

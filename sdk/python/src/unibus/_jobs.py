@@ -25,6 +25,7 @@ class Job:
         self.duplicate: bool = wire.get("duplicate", False)
         """True if the submission has found an earlier job with its key."""
         self._room = room
+        self._service: str = wire["service"]
 
     def __repr__(self) -> str:
         return f"<Job {self.id}>"
@@ -49,7 +50,7 @@ class Job:
     async def _wait(self, timeout: float | None) -> tuple[Json, float | None]:
         """Returns the result, and what is left of the time-out."""
         start = time.monotonic()
-        wire = await self._request("jobs.wait", timeout_ms=_wire.timeout(timeout), takes_files=True)
+        wire = await self._request("jobs.wait", service=self._service, timeout_ms=_wire.timeout(timeout), takes_files=True)
         return wire, None if timeout is None else timeout - (time.monotonic() - start)
 
     async def content(self) -> JobContent:

@@ -10,7 +10,7 @@ import os
 import signal
 import subprocess
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import cast
 
 from ._errors import GatewayError
@@ -59,7 +59,8 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         self._exited = asyncio.Event()
         self._ended = asyncio.Event()
 
-    async def start(self, command: Sequence[str]) -> None:
+    async def start(self, command: Sequence[str], environment: Mapping[str, str]) -> None:
+        """Starts the process, which gets the lines that were written before too."""
         command = [locate(command[0]), *command[1:]]
         theirs, ours = os.pipe()
         pipe = io.FileIO(ours, "w")
@@ -75,8 +76,9 @@ class GatewayProcess(asyncio.SubprocessProtocol):
                 stdout=subprocess.PIPE,
                 stderr=subprocess.PIPE,
                 start_new_session=True,
-                env={**os.environ, "GATEWAY_IGNORE_SIGNALS": "1"},
+                env=environment,
             )
+            self._flush()
         except OSError as error:
             raise GatewayError(
                 "gateway-missing",
@@ -106,8 +108,10 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         self._flush()
 
     def _flush(self) -> None:
+        if self._input is None:
+            return
         lines, self._batch = self._batch, []
-        if lines and self._input and not self._input.is_closing():
+        if lines and not self._input.is_closing():
             self._input.write(b"".join(lines))
 
     async def stop(self) -> None:
@@ -119,6 +123,13 @@ class GatewayProcess(asyncio.SubprocessProtocol):
             overdue = self._loop.call_later(_EXIT_SECONDS, self.kill)
             await self._ended.wait()
             overdue.cancel()
+        else:
+            self.give_up("did not start")
+
+    def give_up(self, how: str) -> None:
+        """Reports the end, once, and no line after it."""
+        on_end, self._on_end, self._on_lines = self._on_end, lambda _: None, lambda _: None
+        on_end(how)
 
     def kill(self) -> None:
         if self._child and not self._exited.is_set():
@@ -156,7 +167,7 @@ class GatewayProcess(asyncio.SubprocessProtocol):
 
     def _on_silence(self) -> None:
         if not self._exited.is_set():
-            self._on_end("closed its output")
+            self.give_up("closed its output")
 
     def _report(self, line: bytes | bytearray) -> None:
         if text := line[:2000].decode(errors="replace").rstrip():
@@ -175,4 +186,4 @@ class GatewayProcess(asyncio.SubprocessProtocol):
         if self._input and (not self._input.is_closing() or self._input.get_write_buffer_size()):
             self._input.abort()
         how = f"was killed by signal {-status}" if status and status < 0 else f"ended with status {status}"
-        self._on_end("\n  ".join([f"{how}, after it wrote:", *self._last_words]) if self._last_words else how)
+        self.give_up("\n  ".join([f"{how}, after it wrote:", *self._last_words]) if self._last_words else how)

@@ -15,6 +15,7 @@ from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, U
 from ._exchange import Exchange
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
+from ._slots import SlotWatch
 from ._streams import Reader
 from ._values import ABSENT, Content, Instance, Payload
 from ._wire import Json
@@ -122,6 +123,7 @@ class Service:
         self._gateway = gateway
         self._handle = handle
         self._owner = owner
+        self._slots = SlotWatch(offer) if method == "work" else None
         self._context = contextvars.copy_context()
         self._context.run(serving_gateway.set, gateway)
         self._tasks: dict[asyncio.Task[None], Exchange] = {}
@@ -192,6 +194,8 @@ class Service:
             self._owner.discard(self)
 
     async def _serve(self, incoming: Exchange, item: Json) -> None:
+        if self._slots:
+            self._slots.enter()
         try:
             try:
                 outcome = await self._handle(self._gateway, incoming, item)

@@ -33,7 +33,7 @@ class SharedNode {
   #failure: UnibusError | undefined;
 
   constructor(executable: string) {
-    const child = spawn(locate(executable), ['test-node'], { detached: true });
+    const child = spawn(locate(executable), ['test-node'], { detached: true, env: { ...process.env, UNIBUS_PROFILE_SECRET: undefined } });
     this.#child = child;
     this.#ready = this.#answer();
     this.#ready.catch(() => this.#stop('The test node did not start'));

@@ -14,6 +14,7 @@ from .._connection import Connection, Settings
 from .._errors import GatewayError
 from .._services import GRACE_SECONDS
 from .._wire import Json
+from ._green import new_loop
 from ._waits import this_thread, wait_on
 
 _T = TypeVar("_T")
@@ -31,9 +32,12 @@ class _LoopThread:
     def loop(self) -> asyncio.AbstractEventLoop:
         with self._lock:
             if self._loop is None:
-                loop = asyncio.new_event_loop()
-                threading.Thread(target=loop.run_forever, name="unibus", daemon=True).start()
-                self._loop = loop
+                self._loop = new_loop()  # first, since other greenlets pass a lock that is older than gevent's patch
+                try:
+                    threading.Thread(target=self._loop.run_forever, name="unibus", daemon=True).start()
+                except BaseException:
+                    self._loop = None
+                    raise
             return self._loop
 
     def started(self) -> asyncio.AbstractEventLoop | None:

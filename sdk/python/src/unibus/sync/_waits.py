@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import contextvars
+import queue
 import threading
 from collections.abc import Awaitable, Callable, Iterator
-from queue import Empty, SimpleQueue
 from typing import Any, TypeVar
 
 _T = TypeVar("_T")
@@ -24,7 +25,7 @@ class Cancellation:
         self.task = asyncio.current_task()
         self.noticed = False
         self._requested = threading.Event()
-        self._waits: set[SimpleQueue[Any]] = set()
+        self._waits: set[queue.SimpleQueue[Any]] = set()
 
     def request(self) -> None:
         self._requested.set()
@@ -41,7 +42,7 @@ class Cancellation:
             raise CancelledError
 
     @contextlib.contextmanager
-    def interrupting(self, wait: SimpleQueue[Any]) -> Iterator[None]:
+    def interrupting(self, wait: queue.SimpleQueue[Any]) -> Iterator[None]:
         self._waits.add(wait)
         try:
             self.check()
@@ -50,8 +51,19 @@ class Cancellation:
             self._waits.discard(wait)
 
 
-class _ThisThread(threading.local):
-    handler: Cancellation | None = None
+class _ThisThread:
+    """Is no `threading.local`, which all greenlets share if it was made before gevent's patch."""
+
+    _handler: contextvars.ContextVar[tuple[int, Cancellation | None]] = contextvars.ContextVar("handler", default=(0, None))
+
+    @property
+    def handler(self) -> Cancellation | None:
+        thread, handler = self._handler.get()
+        return handler if thread == threading.get_ident() else None
+
+    @handler.setter
+    def handler(self, handler: Cancellation | None) -> None:
+        self._handler.set((threading.get_ident(), handler))
 
     def pending_cancellation(self) -> Cancellation | None:
         """A handler is interrupted once, like a task, so that it can still use the bus to clean up."""
@@ -69,7 +81,7 @@ def wait_on(loop: asyncio.AbstractEventLoop, work: Callable[[], Awaitable[_T]], 
     if asyncio._get_running_loop() is loop:
         raise RuntimeError("this would block the thread that serves the bus, as in a hook or a log handler: use another thread")
     # Unlike a future, this queue has no lock that a signal's handler could find taken.
-    outcome: SimpleQueue[asyncio.Task[_T] | None] = SimpleQueue()
+    outcome: queue.SimpleQueue[asyncio.Task[_T] | None] = queue.SimpleQueue()
     task: asyncio.Task[_T] | None = None
 
     async def run() -> _T:
@@ -93,10 +105,10 @@ def wait_on(loop: asyncio.AbstractEventLoop, work: Callable[[], Awaitable[_T]], 
     return done.result()
 
 
-def _take(outcome: SimpleQueue[_T | None], loop: asyncio.AbstractEventLoop) -> _T | None:
+def _take(outcome: queue.SimpleQueue[_T | None], loop: asyncio.AbstractEventLoop) -> _T | None:
     try:
         return outcome.get(timeout=_LOOK_SECONDS)
-    except Empty:
+    except queue.Empty:
         if loop.is_closed():
             raise RuntimeError("the event loop of this bus is closed") from None
         return None

@@ -13,6 +13,7 @@ import threading
 from typing import cast
 
 from .._errors import UnibusError
+from .._launch import SECRET_VARIABLE
 from .._process import _inputs, locate
 
 _ANSWER_SECONDS = 300  # in a checkout, the first start builds the jar
@@ -34,9 +35,10 @@ def ask(executable: str, request: str) -> str:
 class _Node:
     def __init__(self, executable: str) -> None:
         pipe = subprocess.PIPE
+        env = {name: value for name, value in os.environ.items() if name != SECRET_VARIABLE}
         try:
             self._process = subprocess.Popen(
-                [executable, "test-node"], bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, start_new_session=True
+                [executable, "test-node"], bufsize=0, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, start_new_session=True, env=env
             )
         except OSError as error:
             advice = "Install unibus (docs/operation/install.md) and put it on the PATH, or give TestBus(executable=...) its path"

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the relative links of all Markdown files in the source tree lead to a file and a heading. */
 final class MarkdownLinksTest {
@@ -16,6 +19,20 @@ final class MarkdownLinksTest {
     void allLinksResolve() throws IOException {
         assertThat(MarkdownPage.pagesIn(ROOT)).contains(ROOT.resolve("README.md"), ROOT.resolve("docs/adr/README.md"));
         assertThat(MarkdownPage.deadLinksBelow(ROOT)).isEmpty();
+    }
+
+    /** Tests the only page of the wheel and of the npm package. It names other files by their paths instead. */
+    @ParameterizedTest
+    @ValueSource(strings = {"python", "typescript"})
+    void readmeOfAPackageStandsAlone(String language, @TempDir Path directory) throws IOException {
+        Path alone = Files.copy(ROOT.resolve("sdk/" + language + "/README.md"), directory.resolve("README.md"));
+
+        assertThat(MarkdownPage.read(alone).deadLinks()).isEmpty();
+        assertThat(Pattern.compile("`((?:docs|sdk)/[^`]+)`")
+                        .matcher(Files.readString(alone))
+                        .results())
+                .isNotEmpty()
+                .allSatisfy(path -> assertThat(ROOT.resolve(path.group(1))).exists());
     }
 
     @Test
