@@ -628,6 +628,10 @@ paths:
       summary: List the files of a room
       description: For its members. The list has the complete files that no queue holds, by ascending id.
       parameters:
+        - name: all
+          in: query
+          description: Also lists unfinished uploads and the files that a queue holds. A node of 0.3.0 ignores it.
+          schema: { type: boolean, default: false }
         - name: after
           in: query
           description: The field `next` of the previous page.
@@ -660,6 +664,11 @@ paths:
       tags: [rooms]
       summary: Reserve the space of a file
       description: For members. A repetition names the missing chunks, so an upload can resume at any node.
+      parameters:
+        - name: new_job
+          in: query
+          description: The file is the content of a new job. Beside other held files, it must leave a quarter of each limit free.
+          schema: { type: boolean, default: false }
       requestBody:
         required: true
         content:

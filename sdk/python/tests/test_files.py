@@ -37,6 +37,8 @@ class FilesTest(BusTest):
             await theirs.files.get("report.pdf", self.folder)
         with self.fails("local-file", "absent"):
             await mine.files.put(self.folder / "absent")
+        with self.fails("local-file", "no such directory"):
+            await theirs.files.get("report.pdf", f"{self.folder}/inbox/")
         await mine.files.delete("-")
         self.assertEqual(await theirs.files.list(), [report, await theirs.files.find("../copy")])
 
@@ -48,6 +50,9 @@ class FilesTest(BusTest):
         texts = ["small", "x" * (1 << 20)]
         jobs = await mine.submit_all(unibus.JobRequest("copy", text) for text in texts)
         self.assertTrue([(await job.result()).text for job in jobs] == texts)
+        self.assertEqual([file.kind for file in await mine.files.list(all=True)], ["job", "job"])
+        with self.assertRaises(OSError):
+            await jobs[0].save_result(f"{self.folder}/inbox/")
 
         (self.folder / "in").write_bytes(LARGE)
         job = await mine.submit("copy", self.folder / "in")

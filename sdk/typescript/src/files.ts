@@ -6,7 +6,7 @@ import { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { Gateway } from './gateway.js';
 import { RequestedStream } from './streams.js';
-import type { Abortable, Content, PutOptions, StoredFile } from './types.js';
+import type { Abortable, Content, ListFilesOptions, PutOptions, StoredFile } from './types.js';
 import { ignore } from './waiting.js';
 import type { Fields } from './wire.js';
 
@@ -22,8 +22,8 @@ export interface Files {
   read(name: string, options?: Abortable): AsyncIterable<Uint8Array>;
   /** Describes a file. Fails as `file-not-found`, or as `file-ambiguous` if several members have used the name. */
   find(name: string, options?: Abortable): Promise<StoredFile>;
-  /** Lists the files that this member can read, oldest first. */
-  list(options?: Abortable): Promise<StoredFile[]>;
+  /** Lists the files that this member can read, oldest first. With `all`, lists all that takes space, of every `kind`. */
+  list(options?: ListFilesOptions): Promise<StoredFile[]>;
   /** Deletes a file. Only its sender and the room's owners may. */
   delete(name: string, options?: Abortable): Promise<void>;
 }
@@ -54,9 +54,9 @@ export function filesOf(gateway: Gateway, room: string): Files {
   };
 }
 
-/** Resolves a path here, since the gateway does not follow this program's directory. */
+/** Resolves a path here, since the gateway does not follow this program's directory. A final slash stays. */
 export function absolute(path: string | URL): string {
-  return path instanceof URL ? fileURLToPath(path) : resolve(path);
+  return path instanceof URL ? fileURLToPath(path) : resolve(path) + (/\/\.?$/.test(path) ? '/' : '');
 }
 
 /** Temporary files, which {@link withCopies} removes. */

@@ -46,6 +46,13 @@ export interface StoredFile extends FileNotice {
   readonly senderName?: string;
   readonly sentAt: Date;
   readonly expiresAt?: Date;
+  /** An unfinished or unreadable file has an empty name, and only the node vouches for it. */
+  readonly kind?: 'file' | 'job' | 'unfinished' | 'unreadable';
+}
+
+export interface ListFilesOptions extends Abortable {
+  /** Also lists the files of jobs, unfinished uploads, and files that this member cannot read. */
+  all?: boolean | undefined;
 }
 
 export interface PutOptions extends Abortable {

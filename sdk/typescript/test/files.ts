@@ -32,6 +32,7 @@ test('files pass as paths and as streams', () =>
     assert(bytes.equals(await readFile(await theirs.files.get('../copy', directory))));
     await assert.rejects(theirs.files.get('report.pdf', directory), { code: 'local-file', message: /is not replaced/ });
     await assert.rejects(mine.files.put(createReadStream(`${path}.absent`), { name: 'absent' }), { code: 'ENOENT' });
+    await assert.rejects(theirs.files.get('report.pdf', `${directory}/inbox/`), { code: 'local-file', message: /no such directory/ });
     await mine.files.delete('../copy');
     assert.deepEqual(await theirs.files.list(), [await theirs.files.find('report.pdf')]);
     await assert.rejects(buffer(theirs.files.read('../copy')), { code: 'file-not-found' });
@@ -51,6 +52,8 @@ test('jobs and results have any size', () =>
       const { text, type } = await job.result();
       assert(text === texts[index] && type === 'text/plain');
     }
+    const kinds = (await mine.files.list({ all: true })).map((file) => file.kind);
+    assert.deepEqual(kinds, ['job', 'job']);
 
     const medium = await mine.submit('nobody', texts[1]);
     const copies = await Promise.all(Array.from({ length: 65 }, async () => (await medium.content()).data.length)); // more than can be streams

@@ -63,4 +63,9 @@ class Downloads:
         if "file" in wire:
             await self.request("files.get", {"name": wire["file"]["id"], "path": absolute(path), "timeout_ms": _wire.timeout(timeout)})
         else:
-            await self.link.off_loop(lambda: Path(path).write_bytes(_wire.content(wire).data))
+            await self.link.off_loop(lambda: _write(path, _wire.content(wire).data))
+
+
+def _write(path: str | os.PathLike[str], data: bytes) -> None:
+    with open(path, "wb") as file:  # a Path would drop a final slash
+        file.write(data)

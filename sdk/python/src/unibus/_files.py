@@ -71,14 +71,14 @@ class Files:
         """Deletes a file. Only its sender and the room's owners may."""
         await self._request("files.delete", {"name": name})
 
-    async def list(self) -> list[StoredFile]:
-        """Returns the files that this member can read, oldest first."""
-        return [_wire.file(each) for each in (await self._request("files.list", {}))["files"]]
+    async def list(self, *, all: bool = False) -> list[StoredFile]:
+        """Returns the files that this member can read, oldest first. With `all`, returns all that takes space, of every `kind`."""
+        return [_wire.file(each) for each in (await self._request("files.list", {"all": all or None}))["files"]]
 
 
 def absolute(path: str | os.PathLike[str]) -> str:
-    """Resolves a path here, since the gateway does not follow this program's directory."""
-    return str(Path(path).absolute())
+    """Resolves a path here, since the gateway does not follow this program's directory. A final slash stays."""
+    return str(Path(path).absolute()) + ("/" if os.fspath(path).endswith(("/", "/.")) else "")
 
 
 class Copies(contextlib.ExitStack):

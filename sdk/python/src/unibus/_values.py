@@ -79,12 +79,13 @@ class FileNotice(FileReference):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StoredFile(FileNotice):
-    """A complete file, whose signature is verified."""
+    """A file whose signature is verified. An unfinished or unreadable one has an empty name, and only the node vouches for it."""
 
     sender: str
     sender_name: str | None
     sent_at: datetime
     expires_at: datetime | None
+    kind: Literal["file", "job", "unfinished", "unreadable"] = "file"
 
 
 class _JobData(Content):

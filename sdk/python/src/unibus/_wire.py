@@ -160,6 +160,7 @@ def file(wire: Json) -> values.StoredFile:
         sender_name=wire.get("sender_name"),
         sent_at=time(wire["sent_at"]),
         expires_at=_optional_time(wire.get("expires_at")),
+        kind=wire.get("kind", "file"),
     )
 
 

@@ -105,7 +105,7 @@ final class StoreModule {
                 new FileStreams(account, nanoTime, config.opTimeout()),
                 index,
                 config.fileLimits(),
-                () -> Math.max(0, diskShare - histories.budgetedBytes()),
+                () -> histories.leftForFiles(diskShare),
                 cluster.filter(keeper -> config.cluster().isPresent())
                         .map(keeper -> new FileCluster(keeper::replicas, keeper::isLeading, keeper::recordGate))
                         .orElse(FileCluster.STANDALONE),

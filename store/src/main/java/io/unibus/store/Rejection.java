@@ -254,7 +254,7 @@ public sealed interface Rejection {
         public String detail() {
             return "The shared histories take " + used + " of their " + limit
                     + " bytes, and the rest is kept for existing rooms: delete rooms with history, or ask the node's operator"
-                    + " to raise --shared-history-max-bytes.";
+                    + " to raise --shared-history-max-bytes. If the node's disk is the limit, delete stored files or enlarge the disk.";
         }
     }
 

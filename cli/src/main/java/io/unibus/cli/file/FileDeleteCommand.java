@@ -2,6 +2,7 @@ package io.unibus.cli.file;
 
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.file.RoomFiles;
+import io.unibus.protocol.Endpoint;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -17,7 +18,7 @@ final class FileDeleteCommand extends FileRoomCommand {
     private String nameOrId;
 
     @Override
-    void run(RoomFiles files) {
+    void run(RoomFiles files, Endpoint self) {
         files.delete(nameOrId);
         out().println("deleted " + PrintableText.of(nameOrId));
     }

@@ -5,6 +5,7 @@ import io.unibus.cli.call.TransferProgress;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
+import io.unibus.protocol.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -42,7 +43,7 @@ final class FileGetCommand extends FileRoomCommand {
     private Path output = Path.of(".");
 
     @Override
-    void run(RoomFiles files) throws IOException {
+    void run(RoomFiles files, Endpoint self) throws IOException {
         StoredFile file = files.find(nameOrId);
         if (output.equals(STANDARD_STREAM)) {
             ReplyPrinter.printWhole(files.open(file.id()));

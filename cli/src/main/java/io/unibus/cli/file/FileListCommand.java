@@ -7,30 +7,45 @@ import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
 import io.unibus.gateway.view.FileViews;
 import io.unibus.gateway.view.JsonViews;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code unibus file list}: lists the files of a room. */
 @Command(
         name = "list",
-        description = "List the files of a room that you can read, oldest first.",
+        description = "List the files of a room that you can read, and your unfinished uploads, oldest first.",
         footer = {"", "Examples:", "  unibus file list team"})
 final class FileListCommand extends FileRoomCommand {
+
+    @Option(
+            names = "--all",
+            description =
+                    "List all that takes space: also the files of jobs, the uploads of others, and files that you cannot read.")
+    private boolean all;
 
     @Mixin
     private final JsonOption json = new JsonOption();
 
     @Override
-    void run(RoomFiles files) {
+    void run(RoomFiles files, Endpoint self) {
+        List<StoredFile> shown = files.listAll().stream()
+                .filter(file -> all
+                        || file.kind() == StoredFile.Kind.FILE
+                        || (file.kind() == StoredFile.Kind.UNFINISHED
+                                && file.sender().equals(self)))
+                .toList();
         if (json.isSet()) {
             out().println(PrintableText.ofJson(
-                    JsonViews.list(files.list(), FileViews::file).toBytes()));
+                    JsonViews.list(shown, FileViews::file).toBytes()));
             return;
         }
         TextTable table = new TextTable("ID", "BYTES", "BY", "EXPIRES", "NAME");
-        for (StoredFile file : files.list()) {
+        for (StoredFile file : shown) {
             table.row(
                     file.id(),
                     file.size(),
@@ -40,7 +55,7 @@ final class FileListCommand extends FileRoomCommand {
                     file.expiresAt()
                             .map(time -> time.truncatedTo(ChronoUnit.SECONDS).toString())
                             .orElse("-"),
-                    file.name());
+                    file.name().isEmpty() ? "(" + JsonViews.word(file.kind()) + ")" : file.name());
         }
         table.print(out());
     }

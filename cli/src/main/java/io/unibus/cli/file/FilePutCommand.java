@@ -10,6 +10,7 @@ import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
 import io.unibus.gateway.view.FileViews;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +64,7 @@ final class FilePutCommand extends FileRoomCommand {
     private final JsonOption json = new JsonOption();
 
     @Override
-    void run(RoomFiles files) throws IOException {
+    void run(RoomFiles files, Endpoint self) throws IOException {
         boolean isInput = file.equals(STANDARD_STREAM);
         if (!isInput && Files.isDirectory(file)) {
             throw new IOException(file + " is a directory: pack it first, for example with tar");

@@ -11,6 +11,7 @@ import io.unibus.client.ControlPlaneClient;
 import io.unibus.client.Identity;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.gateway.view.FileViews;
+import io.unibus.protocol.Endpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -23,13 +24,13 @@ abstract class FileRoomCommand extends BusRoomCommand {
             "A file's id, or its name. Of one sender's files with that name, it means the newest.";
     static final Path STANDARD_STREAM = Path.of("-");
 
-    abstract void run(RoomFiles files) throws IOException;
+    abstract void run(RoomFiles files, Endpoint self) throws IOException;
 
     @Override
     protected final void run(Identity identity, ControlPlaneClient client) {
         inRoom(identity, notices(), (bus, room) -> {
             try {
-                run(room.files());
+                run(room.files(), identity.endpoint());
             } catch (IOException e) {
                 throw failure(e);
             } catch (UncheckedIOException e) {

@@ -3,6 +3,7 @@ package io.unibus.cli.options;
 import io.unibus.cli.value.ByteSize;
 import io.unibus.cli.value.GivenPath;
 import io.unibus.client.From;
+import io.unibus.client.internal.text.TypedPath;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
 import io.unibus.protocol.HistoryPolicy;
@@ -110,7 +111,7 @@ public final class ArgumentConverters {
     }
 
     /** Reads a path as a node reads its own, so that both mean the same file. */
-    public static final class ToPath implements ITypeConverter<Path> {
+    public static final class ToAnyPath implements ITypeConverter<Path> {
         @Override
         public Path convert(String text) {
             return convertOrRefuse(
@@ -118,11 +119,20 @@ public final class ArgumentConverters {
         }
     }
 
+    /** Refuses the final slash of a missing directory, which would otherwise be written as a file. */
+    public static final class ToPath implements ITypeConverter<Path> {
+        @Override
+        public Path convert(String text) {
+            return convertOrRefuse(() ->
+                    TypedPath.toFile(GivenPath.ofArgument(text, System.getenv()).text()));
+        }
+    }
+
     /** Refuses an empty name, as a script gives it for an unset variable: it would mean the working directory. */
     public static final class ToDirectory implements ITypeConverter<Path> {
         @Override
         public Path convert(String text) {
-            Path directory = new ToPath().convert(text);
+            Path directory = new ToAnyPath().convert(text);
             if (directory.toString().isEmpty()) {
                 throw new TypeConversionException("it is empty: name a directory");
             }

@@ -46,6 +46,7 @@ public final class PeerOptions {
     @Option(
             names = "--state",
             paramLabel = "DIR",
+            converter = ArgumentConverters.ToAnyPath.class,
             defaultValue = "${env:UNIBUS_STATE:-}",
             description = "Directory that stores the verified members of each room. Default: UNIBUS_STATE, or the"
                     + " name of the seed file or profile with .state appended.")

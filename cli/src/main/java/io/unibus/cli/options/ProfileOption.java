@@ -1,6 +1,7 @@
 package io.unibus.cli.options;
 
 import io.unibus.client.Profile;
+import io.unibus.client.internal.text.TypedPath;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,9 @@ public final class ProfileOption {
         public Path convert(String text) {
             if (text.isBlank()) {
                 throw new TypeConversionException("it is empty: name a profile or its file");
+            }
+            if (TypedPath.isMissingDirectory(text)) {
+                throw new TypeConversionException(TypedPath.explainSlash(text));
             }
             return Profile.locate(text);
         }

@@ -36,6 +36,11 @@ public interface RoomFiles {
     /** Returns the files that this member can read, oldest first. Those of jobs are not listed. */
     List<StoredFile> list();
 
+    /** Returns all that takes space in the room, of each {@link StoredFile.Kind}, oldest first. {@link #delete} takes each of the ids. */
+    default List<StoredFile> listAll() {
+        return list();
+    }
+
     /**
      * Returns the file with an id, or the newest with a name. It fails as {@code file-not-found}, or as {@code file-ambiguous} if several
      * members have used the name.
@@ -53,7 +58,8 @@ public interface RoomFiles {
     /**
      * Downloads a file, and returns its path. It appears there when it is complete and verified. A repeated download resumes.
      *
-     * @param target a file, which is replaced; or a directory, in which the file gets its {@link StoredFile#safeName} and replaces nothing
+     * @param target a file, which is replaced; or a directory, in which the file gets its {@link StoredFile#safeName} and replaces nothing.
+     *     A {@code Path} keeps no final slash, so write {@code inbox/.} for what must be a directory
      * @throws UncheckedIOException when the target cannot be written, or the name is taken
      */
     Path download(String nameOrId, Path target, FileProgress progress);

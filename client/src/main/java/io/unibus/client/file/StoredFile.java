@@ -7,11 +7,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A complete file. Its sender has signed all values but the expiry, which the node states.
+ * A file of a room. Its sender has signed all values but the expiry, which the node states. An unfinished or unreadable file has an
+ * empty name, and the node states all its values.
  *
  * @param name any text that the sender chose; never use it as a path
  * @param senderName the name that the sender's inviter chose and signed
- * @param expiresAt empty for the file of a job
+ * @param expiresAt empty for the file of a job, and for an unfinished upload
  */
 public record StoredFile(
         String id,
@@ -22,6 +23,23 @@ public record StoredFile(
         Optional<MemberName> senderName,
         Instant sentAt,
         Optional<Instant> expiresAt) {
+    /** The kinds of files that {@link RoomFiles#listAll} returns. */
+    public enum Kind {
+        FILE,
+        /** The content or the result of a job. */
+        JOB,
+        /** An upload that is under way or was stopped. Its whole size is reserved. */
+        UNFINISHED,
+        /** A file that is damaged, or was sealed before this member joined. */
+        UNREADABLE
+    }
+
+    public Kind kind() {
+        if (name.isEmpty()) {
+            return expiresAt.isEmpty() ? Kind.UNFINISHED : Kind.UNREADABLE;
+        }
+        return expiresAt.isEmpty() ? Kind.JOB : Kind.FILE;
+    }
 
     /** Returns the name with an underscore for each character that could choose a directory, hide the file, or begin an option. */
     public String safeName() {

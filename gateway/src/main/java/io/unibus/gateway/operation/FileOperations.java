@@ -5,6 +5,7 @@ import io.unibus.client.call.CallPart;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
+import io.unibus.client.internal.text.TypedPath;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
@@ -17,6 +18,7 @@ import io.unibus.gateway.view.JsonViews;
 import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -100,11 +102,14 @@ final class FileOperations {
     }
 
     private static Optional<Path> pathOf(OpenRequest request, JsonMap params) {
-        Optional<Path> path = params.text("path").map(Path::of);
+        Optional<String> path = params.text("path");
         if (path.isPresent() && !request.session().outlet().mayNamePaths()) {
             throw GatewayException.invalidParams("only the program that has started the gateway may name a path");
         }
-        return path;
+        if (path.filter(TypedPath::isMissingDirectory).isPresent()) {
+            throw new UncheckedIOException(new IOException(TypedPath.explainSlash(path.get())));
+        }
+        return path.map(Path::of);
     }
 
     /** Returns the body or the local file of a request; empty if it has neither. */
@@ -179,8 +184,9 @@ final class FileOperations {
     }
 
     static JsonMap list(OpenRequest request, JsonMap params) {
-        return Json.object()
-                .with("files", JsonViews.list(request.room(params).files().list(), FileViews::file));
+        RoomFiles files = request.room(params).files();
+        boolean all = params.bool("all").orElse(false);
+        return Json.object().with("files", JsonViews.list(all ? files.listAll() : files.list(), FileViews::file));
     }
 
     static JsonMap delete(OpenRequest request, JsonMap params) {

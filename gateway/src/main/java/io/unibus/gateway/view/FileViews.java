@@ -19,6 +19,7 @@ public final class FileViews {
 
     public static JsonMap file(StoredFile file) {
         JsonMap json = notice(new FileNotice(file.id(), file.name(), file.type(), file.size()))
+                .with("kind", JsonViews.word(file.kind()))
                 .with("sender", file.sender().nkey())
                 .with("sent_at", file.sentAt().toString());
         JsonMap named = file.senderName()

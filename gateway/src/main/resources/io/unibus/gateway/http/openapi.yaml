@@ -583,6 +583,7 @@ paths:
       summary: List the stored files
       parameters:
         - $ref: "#/components/parameters/room"
+        - $ref: "#/components/parameters/all"
       responses:
         "200":
           description: Done.
@@ -762,6 +763,7 @@ components:
     key: {name: key, in: query, schema: {type: string}, description: "A second job with this key is the first."}
     lease_ms: {name: lease_ms, in: query, schema: {type: integer, format: int64}}
     attempts: {name: attempts, in: query, schema: {type: integer, format: int64}}
+    all: {name: all, in: query, schema: {type: boolean}, description: "Also lists the files of jobs, unfinished uploads and unreadable files."}
     takes_files: {name: takes_files, in: query, schema: {type: boolean}, description: "Accepts `file` in place of a large content."}
     keep_ms: {name: keep_ms, in: query, schema: {type: integer, format: int64}, description: "How long the file stays."}
     name: {name: name, in: path, required: true, schema: {type: string}}
@@ -1161,6 +1163,7 @@ components:
         sender_name: {type: string}
         sent_at: {type: string, format: date-time}
         expires_at: {type: string, format: date-time}
+        kind: {type: string, enum: [file, job, unfinished, unreadable]}
     Files:
       type: object
       required: [files]

@@ -1,6 +1,7 @@
 package io.unibus.node.config;
 
 import io.unibus.cli.value.ByteSize;
+import io.unibus.client.internal.text.TypedPath;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.host.HostNames;
@@ -11,6 +12,7 @@ import io.unibus.streams.history.HistoryLimits;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,7 +84,7 @@ public final class NodeConfigLoader {
                 option(NodeOption.NATS_NAMES, List.of(), NodeConfigLoader::natsNames),
                 busAuth(features),
                 tls(features),
-                option(NodeOption.CLUSTER_KEY, dataDir.resolve("cluster.key"), Path::of)
+                option(NodeOption.CLUSTER_KEY, dataDir.resolve("cluster.key"), NodeConfigLoader::keyFile)
                         .toAbsolutePath(),
                 cluster,
                 store,
@@ -210,6 +212,11 @@ public final class NodeConfigLoader {
             problem(given.get(), "\"" + given.get().text() + "\" is not valid: " + e.getMessage());
             return defaultValue;
         }
+    }
+
+    /** Ignores a final slash only if the key exists, so that a node which has written it there still starts. */
+    private static Path keyFile(String text) {
+        return Files.exists(Path.of(text)) ? Path.of(text) : TypedPath.toFile(text);
     }
 
     private void problem(OptionValues.Given given, String text) {

@@ -219,6 +219,30 @@ final class FileStorageIT {
     }
 
     @Test
+    void listOfAllHasHeldFilesAndUploads() {
+        alice.put(1, 0, HELD);
+        alice.reserve(2, 1, WEEK);
+        alice.put(3, 0, WEEK);
+        alice.delete(3);
+
+        assertThat(bob.list("?all=true").files()).containsExactly(bob.status(1), bob.status(2));
+        assertRefused("malformed-file", () -> bob.list("?all=some"));
+    }
+
+    @Test
+    void newJobsLeaveSpaceForResults() {
+        byte[] content =
+                JsonWriter.object(new FileReservation(35L * FileReservation.CHUNK_BYTES, 35, HELD)::writeFields);
+        bob.send("PUT", "/" + id(1) + "?new_job=true", content);
+
+        assertThatThrownBy(() -> bob.send("PUT", "/" + id(2) + "?new_job=true", content))
+                .hasMessageContainingAll("kept for the results", bob.room().value())
+                .hasMessageNotContaining(FileReservation.NEVER_FITS);
+        assertThat(bob.reserve(2, 45, HELD).missing()).hasSize(1);
+        assertThatThrownBy(() -> bob.reserve(3, 81, HELD)).hasMessageContaining(FileReservation.NEVER_FITS);
+    }
+
+    @Test
     void fullBudgetStopsOnlyNewFilesAndDeletionFreesTheDisk() {
         assertThatThrownBy(() -> bob.reserve(1, 81, WEEK)).hasMessageContaining("--user-max-file-bytes");
         bob.put(1, 80, WEEK);

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.cli.call.ServiceScene;
 import io.unibus.client.BusRoom;
+import io.unibus.client.file.FileUpload;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.frame.MessageType;
+import java.io.ByteArrayInputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +41,9 @@ final class FileCommandsIT {
         assertThat(scene.run("alice", "file get team a.txt", "-o", directory.toString())
                         .err())
                 .contains("is not replaced");
+        assertThat(scene.run("alice", "file get team a.txt", "-o", directory + "/inbox/")
+                        .err())
+                .contains("no such directory");
         assertThat(scene.start("alice", "file get team a.txt -o -").getInputStream())
                 .hasContent("text");
         assertThat(scene.start("alice", "listen team --from all --count 1").getInputStream())
@@ -46,6 +51,21 @@ final class FileCommandsIT {
         assertThat(scene.run("alice", "file delete team a.txt").exitCode()).isZero();
         assertThat(scene.run("bob", "file get team " + id).err()).contains("file-not-found");
         assertThat(scene.run("bob", "file put team", source + "x").err()).contains("there is no file");
+    }
+
+    @Test
+    void unfinishedUploadIsListedForItsSenderAndDeleted() {
+        FileUpload dying = FileUpload.of("big", 1 << 20, () -> new ByteArrayInputStream(new byte[1 << 20]))
+                .progress((done, size) -> {
+                    throw new AssertionError("killed");
+                });
+        assertThatThrownBy(() -> scene.alice.files().put(dying)).hasMessage("killed");
+        String id = scene.alice.files().listAll().get(0).id();
+
+        assertThat(scene.run("alice", "file list team").out()).contains(id, "(unfinished)");
+        assertThat(scene.run("bob", "file list team").out()).doesNotContain(id);
+        scene.alice.files().delete(id);
+        assertThat(scene.alice.files().listAll()).isEmpty();
     }
 
     @Test
@@ -73,5 +93,6 @@ final class FileCommandsIT {
                 .isEqualTo(-1);
         assertThatThrownBy(() -> broken.await(ServiceScene.SOON)).hasFieldOrPropertyWithValue("code", "failed");
         assertThat(queue.files().list()).isEmpty();
+        assertThat(scene.run("alice", "file list large --all").out()).contains("result of copy job " + first.id());
     }
 }

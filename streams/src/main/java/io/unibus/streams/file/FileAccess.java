@@ -51,7 +51,8 @@ public final class FileAccess {
         this.now = now;
     }
 
-    public Outcome<FileStatus> reserve(FileId id, FileReservation wanted, boolean isAdmin) {
+    /** @param isNewJob whether the file must leave space for the results of accepted jobs */
+    public Outcome<FileStatus> reserve(FileId id, FileReservation wanted, boolean isAdmin, boolean isNewJob) {
         if (wanted.isHeld() && !room.policy().isQueue()) {
             return Outcome.refused(new Rejection.RoomNotQueue(room.roomId()));
         }
@@ -59,6 +60,7 @@ public final class FileAccess {
         return budget.reserveWithin(
                         fresh,
                         isAdmin,
+                        isNewJob,
                         () -> storage.update(
                                 fresh.key(),
                                 found -> found.map(file -> reserveAgain(file, wanted))
@@ -84,11 +86,11 @@ public final class FileAccess {
         return live(id, storage.find(keyOf(id), Freshness.CONFIRMED)).map(this::statusOf);
     }
 
-    /** Lists the complete files that no queue holds. */
-    public FilePage list(Optional<FileId> after, int limit) {
+    /** Lists the complete files that no queue holds, or all that take space. */
+    public FilePage list(Optional<FileId> after, int limit, boolean all) {
         String start = after.map(FileId::hex).orElse("");
         List<FileKey> keys = index.read(storage, Freshness.CONFIRMED).stream()
-                .filter(this::isListed)
+                .filter(file -> isListed(file, all))
                 .map(FileRecord::key)
                 .filter(key -> key.id().hex().compareTo(start) > 0)
                 .sorted(Comparator.comparing(key -> key.id().hex()))
@@ -96,16 +98,15 @@ public final class FileAccess {
                 .toList();
         return new FilePage(
                 storage.find(keys.subList(0, Math.min(limit, keys.size())), Freshness.CONFIRMED).stream()
-                        .filter(this::isListed)
+                        .filter(file -> isListed(file, all))
                         .map(this::statusOf)
                         .toList(),
                 keys.size() > limit ? Optional.of(keys.get(limit - 1).id()) : Optional.empty());
     }
 
-    private boolean isListed(FileRecord file) {
+    private boolean isListed(FileRecord file, boolean all) {
         return file.key().room().equals(room.roomId())
-                && file.isComplete()
-                && !file.reservation().isHeld()
+                && (all || (file.isComplete() && !file.reservation().isHeld()))
                 && file.isLive(now);
     }
 

@@ -41,16 +41,17 @@ final class FileBudget {
     }
 
     /** Runs the reservation of a file that has its space already, or fits together with those that began earlier. */
-    Outcome<FileRecord> reserveWithin(FileRecord file, boolean isAdmin, Supplier<Outcome<FileRecord>> reservation) {
+    Outcome<FileRecord> reserveWithin(
+            FileRecord file, boolean isAdmin, boolean isNewJob, Supplier<Outcome<FileRecord>> reservation) {
         List<FileRecord> begun;
         synchronized (this) {
             reserving.add(file);
             begun = List.copyOf(reserving);
         }
         try {
-            Optional<Rejection> excess = findExcess(file, isAdmin, begun);
+            Optional<Rejection> excess = findExcess(file, isAdmin, isNewJob, begun);
             if (excess.isPresent() && index.forgetPurged(storage)) {
-                excess = findExcess(file, isAdmin, begun);
+                excess = findExcess(file, isAdmin, isNewJob, begun);
             }
             return excess.or(this::createStreams)
                     .map(Outcome::<FileRecord>refused)
@@ -62,7 +63,7 @@ final class FileBudget {
         }
     }
 
-    private Optional<Rejection> findExcess(FileRecord file, boolean isAdmin, List<FileRecord> begun) {
+    private Optional<Rejection> findExcess(FileRecord file, boolean isAdmin, boolean isNewJob, List<FileRecord> begun) {
         Map<FileKey, FileRecord> all = new HashMap<>();
         begun.forEach(unstored -> all.put(unstored.key(), unstored));
         index.read(storage, Freshness.CONFIRMED).stream()
@@ -71,39 +72,38 @@ final class FileBudget {
         boolean hasSpace = Optional.ofNullable(all.put(file.key(), file))
                 .filter(known -> known.revision() > 0 && known.isLive(file.since()))
                 .isPresent();
-        return hasSpace ? Optional.empty() : compare(file, isAdmin, all.values());
+        return hasSpace ? Optional.empty() : compare(file, isAdmin, isNewJob, all.values());
     }
 
-    private Optional<Rejection> compare(FileRecord file, boolean isAdmin, Collection<FileRecord> all) {
+    private Optional<Rejection> compare(
+            FileRecord file, boolean isAdmin, boolean isNewJob, Collection<FileRecord> all) {
         List<FileRecord> live =
                 all.stream().filter(other -> other.isLive(file.since())).toList();
-        long own = sum(live.stream().filter(other -> other.sender().equals(file.sender())));
-        if (!isAdmin && own > limits.userBytes().orElse(Long.MAX_VALUE)) {
-            return Optional.of(new Rejection.OfFile(
-                    RejectionCode.USER_LIMIT,
-                    "The node's " + limits.userName() + " is "
-                            + limits.userBytes().getAsLong() + ", and with this file you would need " + own
-                            + ": delete some of your files, or ask the operator to raise the limit."));
-        }
+        List<FileRecord> own = live.stream()
+                .filter(other -> other.sender().equals(file.sender()))
+                .toList();
         long most = Math.min(limits.totalBytes(), diskBytes.getAsLong());
-        long needed = sum(live.stream());
-        if (needed > most) {
-            String limit = most == limits.totalBytes() ? limits.totalName() : "disk space for files";
-            return Optional.of(new Rejection.OfFile(
-                    RejectionCode.FILES_FULL,
-                    "The node's " + limit + " is " + most + " bytes, of which " + (needed - file.bytes())
-                            + " are taken, and this file needs " + file.bytes()
-                            + ": delete files, or ask the operator for more space."));
+        Optional<Rejection> excess = Stream.of(
+                        new FileQuota(
+                                RejectionCode.USER_LIMIT,
+                                limits.userName(),
+                                isAdmin ? Long.MAX_VALUE : limits.userBytes().orElse(Long.MAX_VALUE),
+                                own),
+                        new FileQuota(
+                                RejectionCode.FILES_FULL,
+                                most == limits.totalBytes() ? limits.totalName() : "disk space for files",
+                                most,
+                                live))
+                .flatMap(quota -> quota.findExcess(file, isNewJob, isAdmin ? live : own).stream())
+                .findFirst();
+        if (excess.isPresent()) {
+            return excess;
         }
-        if (sum(all.stream()) > most) {
+        if (all.stream().mapToLong(FileRecord::bytes).sum() > most) {
             var unused = index.forgetPurged(storage);
             throw new FilesUnavailableException("the space of deleted files is not free yet");
         }
         return Optional.empty();
-    }
-
-    private static long sum(Stream<FileRecord> files) {
-        return files.mapToLong(FileRecord::bytes).sum();
     }
 
     /** Refuses the first file while a node is behind. An absent node does not stop later ones. */

@@ -42,10 +42,8 @@ public final class RoomHistories implements AutoCloseable {
      */
     private static final int READING_DIVISOR = 2;
 
-    /** A shard can take twice its size on the disk, since a block is compacted only when it is half empty. */
-    private static final int SHARED_DISK_FACTOR = 2;
-
     private final Store store;
+    private final DiskDivision division;
     private final HistoryBudget budget;
     private final UserHistories users;
     private final HistoryKeeper keeper;
@@ -64,20 +62,19 @@ public final class RoomHistories implements AutoCloseable {
             KeeperServices keepers,
             LongSupplier nanoTime,
             InstantSource clock) {
-        HistoryLimits limits = settings.limits();
         LongSupplier disk = settings.diskBytes();
         this.store = store;
+        this.division = new DiskDivision(settings.limits());
         this.budget = new HistoryBudget(
                 store,
                 settings.replicas(),
-                () -> Math.min(limits.ownBytes(), Math.max(0, disk.getAsLong() - sharedDiskBytes())));
+                () -> division.ownBytes(disk.getAsLong(), shared().usage().bytes()));
         this.users = new UserHistories(store, budget, settings.userBytes());
         this.shared = new SharedHistories(
                 store,
                 bus,
                 settings.replicas(),
-                () -> Math.min(
-                        limits.sharedBytes(), Math.max(0, disk.getAsLong() - budget.used()) / SHARED_DISK_FACTOR),
+                () -> division.sharedBytes(disk.getAsLong() - budget.used()),
                 users::exhausted,
                 keepers,
                 nanoTime,
@@ -125,9 +122,9 @@ public final class RoomHistories implements AutoCloseable {
                 : creation.apply(room);
     }
 
-    /** Returns the disk space that all histories take or have reserved. */
-    public long budgetedBytes() {
-        return budget.used() + sharedDiskBytes();
+    /** Returns how much of a share of the disk the histories leave for files. */
+    public long leftForFiles(long diskShare) {
+        return division.fileBytes(diskShare - budget.used(), shared.usage().bytes());
     }
 
     /** Returns how much of its owner's limit a room takes; zero without a history. An empty shared one needs a byte. */
@@ -138,11 +135,6 @@ public final class RoomHistories implements AutoCloseable {
     /** Returns how much of a user's limit its histories take, without the own streams of some rooms. */
     public long userBytes(RoomPayer payer, Set<RoomId> leftOut) {
         return users.reserved(payer, leftOut) + shared.bytesOf(payer);
-    }
-
-    /** Returns the disk space that keeps the shards below their first warning, so that no reservation stops their writes. */
-    private long sharedDiskBytes() {
-        return shared.usage().bytes() * SHARED_DISK_FACTOR * 5 / 4;
     }
 
     /**

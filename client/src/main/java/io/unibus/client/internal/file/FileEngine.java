@@ -8,7 +8,9 @@ import io.unibus.client.file.FileProgress;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
+import io.unibus.client.internal.http.NotFoundAsEmpty;
 import io.unibus.client.internal.queue.log.HeldFiles;
+import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.job.JobContent;
 import io.unibus.protocol.HistoryPolicy;
@@ -73,7 +75,8 @@ public final class FileEngine implements RoomFiles, HeldFiles {
             try (UploadJournal journal = UploadJournal.open(
                             upload, room.epochs().room(), room.runtime().instant())
                     .orElse(null)) {
-                StoredFile file = new FileSender(room, seals, transfer, kept).send(Optional.ofNullable(journal));
+                StoredFile file = new FileSender(room, seals, transfer, kept, Optional.empty())
+                        .send(Optional.ofNullable(journal));
                 announce(file);
                 if (journal != null) {
                     journal.delete();
@@ -99,22 +102,43 @@ public final class FileEngine implements RoomFiles, HeldFiles {
         return run(TIMEOUT, this::readAll).stream().map(FileSeals.Opened::file).toList();
     }
 
+    @Override
+    public List<StoredFile> listAll() {
+        return run(
+                TIMEOUT,
+                transfer -> readPages(transfer, true).stream()
+                        .map(status -> openListed(transfer, status)
+                                .map(FileSeals.Opened::file)
+                                .orElseGet(() -> seals.outline(status)))
+                        .sorted(Comparator.comparing(StoredFile::sentAt))
+                        .toList());
+    }
+
     private List<FileSeals.Opened> readAll(FileTransfer transfer) {
-        List<FileSeals.Opened> files = new ArrayList<>();
+        return readPages(transfer, false).stream()
+                .flatMap(status -> openListed(transfer, status).stream())
+                .sorted(Comparator.comparing(opened -> opened.file().sentAt()))
+                .toList();
+    }
+
+    private static List<FileStatus> readPages(FileTransfer transfer, boolean all) {
+        List<FileStatus> files = new ArrayList<>();
         Optional<FileId> next = Optional.empty();
         do {
             Optional<FileId> after = next;
-            FilePage page = transfer.ask(storage -> storage.page(after));
-            page.files().forEach(status -> openListed(transfer, status).ifPresent(files::add));
+            FilePage page = transfer.ask(storage -> storage.page(after, all));
+            files.addAll(page.files());
             next = page.next()
                     .filter(id -> id.hex().compareTo(after.map(FileId::hex).orElse("")) > 0);
         } while (next.isPresent());
-        files.sort(Comparator.comparing(opened -> opened.file().sentAt()));
         return files;
     }
 
     /** Leaves out what does not open, since one member's bad file must not hide all others. */
     private Optional<FileSeals.Opened> openListed(FileTransfer transfer, FileStatus status) {
+        if (!status.isComplete()) {
+            return Optional.empty();
+        }
         try {
             return Optional.of(transfer.ask(storage -> seals.open(status.id(), status)));
         } catch (ProblemException e) {
@@ -185,10 +209,28 @@ public final class FileEngine implements RoomFiles, HeldFiles {
     }
 
     @Override
+    public Optional<StoredFile> describe(String id) {
+        return run(
+                TIMEOUT,
+                transfer -> NotFoundAsEmpty.of(() -> transfer.ask(storage -> storage.status(new FileId(id))))
+                        .filter(status -> status.id().hex().equals(id))
+                        .flatMap(status -> openListed(transfer, status))
+                        .map(FileSeals.Opened::file));
+    }
+
+    @Override
+    public String holdResult(String name, JobContent content, SpaceWait wait) {
+        return hold(name, content, BoundedWaits.FOR_EVER, Optional.of(wait));
+    }
+
+    @Override
     public String hold(JobContent content, Duration timeout) {
-        FileUpload upload =
-                FileUpload.of("job", content.size(), content::stream).type(content.type());
-        return run(timeout, transfer -> new FileSender(room, seals, transfer, upload).send(Optional.empty()))
+        return hold(FileSeals.JOB_NAME, content, timeout, Optional.empty());
+    }
+
+    private String hold(String name, JobContent content, Duration timeout, Optional<SpaceWait> wait) {
+        FileUpload upload = FileUpload.of(name, content.size(), content::stream).type(content.type());
+        return run(timeout, transfer -> new FileSender(room, seals, transfer, upload, wait).send(Optional.empty()))
                 .id();
     }
 

@@ -20,6 +20,8 @@ import java.util.List;
 /** Seals descriptors as frames of their room, and verifies them. Each method may wait for a node. Thread-safe; closed with its room. */
 final class FileSeals implements AutoCloseable {
 
+    static final String JOB_NAME = "job";
+
     private static final MessageType TYPE = new MessageType("unibus/file-key");
 
     /** A file whose descriptor is verified. */
@@ -80,6 +82,19 @@ final class FileSeals implements AutoCloseable {
         } catch (FrameRefusedException | MalformedException e) {
             throw FileProblems.damaged(id, "its descriptor does not verify");
         }
+    }
+
+    /** Returns what the node states of a file whose descriptor is missing or does not open. */
+    StoredFile outline(FileStatus status) {
+        return new StoredFile(
+                status.id().hex(),
+                status.isComplete() && status.reservation().isHeld() ? JOB_NAME : "",
+                MessageType.BYTES,
+                status.reservation().size(),
+                status.sender(),
+                frames.members().nameOf(status.sender()),
+                status.storedAt(),
+                status.expiresAt());
     }
 
     @Override

@@ -4,9 +4,11 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.http.NotFoundAsEmpty;
+import io.unibus.client.internal.queue.log.HeldFiles;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.internal.file.FileId;
+import io.unibus.protocol.internal.file.FileReservation;
 import io.unibus.protocol.internal.file.FileStatus;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -22,13 +24,21 @@ final class FileSender {
     private final FileSeals seals;
     private final FileTransfer transfer;
     private final FileUpload upload;
+    private final Optional<HeldFiles.SpaceWait> spaceWait;
     private long done;
 
-    FileSender(FileContext room, FileSeals seals, FileTransfer transfer, FileUpload upload) {
+    /** @param spaceWait present for the result of a job, which waits for space */
+    FileSender(
+            FileContext room,
+            FileSeals seals,
+            FileTransfer transfer,
+            FileUpload upload,
+            Optional<HeldFiles.SpaceWait> spaceWait) {
         this.room = room;
         this.seals = seals;
         this.transfer = transfer;
         this.upload = upload;
+        this.spaceWait = spaceWait;
     }
 
     /** Stores the file. An upload without a time to keep is held by the room's queue. */
@@ -45,7 +55,7 @@ final class FileSender {
             journal.get().write(descriptor);
         }
         try {
-            FileStatus status = transfer.ask(storage -> storage.reserve(id, descriptor.reservation(upload.keep())));
+            FileStatus status = reserve(id, descriptor.reservation(upload.keep()));
             if (!status.isComplete()) {
                 sendChunks(id, descriptor, index, status);
             }
@@ -59,6 +69,19 @@ final class FileSender {
                 }
             }
             throw e;
+        }
+    }
+
+    private FileStatus reserve(FileId id, FileReservation wanted) {
+        while (true) {
+            try {
+                return transfer.ask(storage -> storage.reserve(id, wanted, wanted.isHeld() && spaceWait.isEmpty()));
+            } catch (ProblemException e) {
+                if (spaceWait.isEmpty() || !(e.hasCode("files-full") || e.hasCode("user-limit"))) {
+                    throw e;
+                }
+                spaceWait.get().after(e);
+            }
         }
     }
 

@@ -28,8 +28,10 @@ public final class HttpFileStorage {
         this.path = "/rooms/" + room + "/files";
     }
 
-    public FileStatus reserve(FileId id, FileReservation reservation) {
-        return parse(send("PUT", "/" + id, reservation::writeFields), FileStatus::fromJson);
+    public FileStatus reserve(FileId id, FileReservation reservation, boolean isNewJob) {
+        return parse(
+                send("PUT", "/" + id + (isNewJob ? "?new_job=true" : ""), reservation::writeFields),
+                FileStatus::fromJson);
     }
 
     public void putChunk(FileId id, int number, byte[] chunk) {
@@ -54,9 +56,9 @@ public final class HttpFileStorage {
                 .body();
     }
 
-    public FilePage page(Optional<FileId> after) {
+    public FilePage page(Optional<FileId> after, boolean all) {
         return parse(
-                http.get(path + "?limit=" + FilePage.MAX_FILES
+                http.get(path + "?limit=" + FilePage.MAX_FILES + (all ? "&all=true" : "")
                         + after.map(id -> "&after=" + id).orElse("")),
                 FilePage::fromJson);
     }

@@ -2,22 +2,27 @@ package io.unibus.client.internal.queue;
 
 import io.unibus.client.CallException;
 import io.unibus.client.ClientException;
+import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.job.ResultWaiters;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.log.EndedJobs;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LedgerObserver;
 import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueFiles;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.client.job.JobResult;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +102,10 @@ final class QueueResults implements LedgerObserver {
     private void search() {
         Set<BinaryId> lost =
                 waiters.jobs().stream().filter(this::isLost).collect(Collectors.toCollection(LinkedHashSet::new));
-        List<LedgerJob> found = log.ended().latest(job -> lost.contains(job.id()), lost.size(), lost.size());
+        List<LedgerJob> found =
+                new ArrayList<>(log.ended().latest(job -> lost.contains(job.id()), lost.size(), lost.size()));
+        found.forEach(job -> lost.remove(job.id()));
+        lost.forEach(id -> log.ended().findByResult(id, Optional.empty()).ifPresent(found::add));
         synchronized (live) {
             found.forEach(this::deliver);
             lost.stream().filter(this::isLost).forEach(id -> fail(id, expired(id)));
@@ -141,7 +149,15 @@ final class QueueResults implements LedgerObserver {
             return new JobResult(
                     found.get().sender(), job.attempts(), log.files().contentOf(done.result(), BoundedWaits.TIMEOUT));
         }
-        throw trimmed(job);
+        StoredFile file = job.result()
+                .flatMap(RecordRef::file)
+                .flatMap(id -> log.host().files().describe(id.toString()))
+                .orElseThrow(() -> trimmed(job));
+        QueueContent content = QueueFiles.referenceTo(file.id(), file.type(), file.size());
+        return new JobResult(
+                job.worker().orElseThrow().sender(),
+                job.attempts(),
+                log.files().contentOf(content, BoundedWaits.TIMEOUT));
     }
 
     private void fail(BinaryId job, CallException error) {

@@ -209,8 +209,10 @@ public final class RoomQueue implements JobEngine {
     /** Finds the done job that a submission has repeated. It does not fail, since the other jobs of its batch are stored. */
     private LedgerJob doneJob(BinaryId id, JobRequest request) {
         try {
-            return log.ended().find(id).orElseGet(() -> {
-                LedgerJob trimmed = outlineOf(id, request);
+            return log.ended().findInLog(id).orElseGet(() -> {
+                LedgerJob trimmed = log.ended()
+                        .findByResult(id, Optional.of(JobRequests.termsOf(request)))
+                        .orElseGet(() -> outlineOf(id, request));
                 log.ended().remember(trimmed);
                 return trimmed;
             });
@@ -259,6 +261,7 @@ public final class RoomQueue implements JobEngine {
         List<LedgerJob> found =
                 atEnd(state -> state.jobs().stream().filter(matches).limit(2).toList());
         found = found.isEmpty() ? log.ended().latest(matches, 1, 2) : found;
+        found = found.isEmpty() ? findByResults(digits) : found;
         if (found.size() > 1) {
             throw new ProblemException(
                     409,
@@ -267,6 +270,16 @@ public final class RoomQueue implements JobEngine {
                             + ". Give more of the id.");
         }
         return found.stream().findFirst();
+    }
+
+    private List<LedgerJob> findByResults(String digits) {
+        List<BinaryId> ids = atEnd(state -> state.doneJobs().stream()
+                .map(DoneJob::id)
+                .filter(id -> id.toString().startsWith(digits))
+                .toList());
+        return ids.stream()
+                .flatMap(id -> log.ended().findByResult(id, Optional.empty()).stream())
+                .toList();
     }
 
     @Override

@@ -39,7 +39,8 @@ public final class HistorySender implements FrameSource {
 
     private static final String NO_SPACE =
             "there is no space for the history (delete rooms with history, or ask the node's operator"
-                    + " to raise --shared-history-max-bytes or --user-max-history-bytes)";
+                    + " to raise --shared-history-max-bytes or --user-max-history-bytes;"
+                    + " if the node's disk is the limit, delete stored files or enlarge the disk)";
 
     private enum State {
         /** It has no frame. It must find the end of the history before it seals one. */

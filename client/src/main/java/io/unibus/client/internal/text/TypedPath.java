@@ -1,5 +1,7 @@
 package io.unibus.client.internal.text;
 
+import java.io.File;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -23,6 +25,27 @@ public final class TypedPath {
             throw new UnclearTextException("only ~/ and $HOME/ are expanded, at the start: write the whole path");
         }
         return isInHome ? home(environment) + rest : path;
+    }
+
+    /** Returns whether a path ends in a slash, which a {@code Path} would drop, and names no directory. */
+    public static boolean isMissingDirectory(String path) {
+        return path.endsWith("/") && !new File(path).isDirectory();
+    }
+
+    public static String explainSlash(String path) {
+        return path + " ends in a slash, but there is no such directory: name a file, or create the directory";
+    }
+
+    /**
+     * Returns the path of what may be a file.
+     *
+     * @throws IllegalArgumentException when it {@linkplain #isMissingDirectory names a missing directory}
+     */
+    public static Path toFile(String path) {
+        if (isMissingDirectory(path)) {
+            throw new IllegalArgumentException(explainSlash(path));
+        }
+        return Path.of(path);
     }
 
     private static String home(Map<String, String> environment) throws UnclearTextException {

@@ -1,5 +1,6 @@
 package io.unibus.node.cli.operator;
 
+import io.unibus.cli.options.ArgumentConverters;
 import io.unibus.cli.options.BaseCommand;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
@@ -66,7 +67,11 @@ public final class InitCommand extends BaseCommand {
             description = "All hosts of the cluster, three or five, in the same order on each. Default: a single node.")
     private List<String> cluster = List.of();
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Directory to write to. Default: /etc/unibus.")
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            converter = ArgumentConverters.ToAnyPath.class,
+            description = "Directory to write to. Default: /etc/unibus.")
     private Path directory = Path.of("/etc/unibus");
 
     @Override

@@ -51,8 +51,10 @@ final class FileRoutes {
                 request,
                 room -> Outcome.done(HttpAnswer.json(
                         200,
-                        room.list(request.query("after").map(FileId::new), request.limit(FilePage.MAX_FILES))
-                                ::writeFields)));
+                        room.list(
+                                request.query("after").map(FileId::new),
+                                request.limit(FilePage.MAX_FILES),
+                                flag(request, "all"))::writeFields)));
     }
 
     HttpAnswer reserve(AdmittedCaller caller, RouteRequest request) {
@@ -60,7 +62,8 @@ final class FileRoutes {
         return answer(
                 caller,
                 request,
-                room -> room.reserve(request.fileId(), wanted, caller.isAdmin()).map(FileRoutes::answerOf));
+                room -> room.reserve(request.fileId(), wanted, caller.isAdmin(), flag(request, "new_job"))
+                        .map(FileRoutes::answerOf));
     }
 
     HttpAnswer status(AdmittedCaller caller, RouteRequest request) {
@@ -109,6 +112,14 @@ final class FileRoutes {
         }
         return answer(
                 caller, request, room -> room.attach(request.fileId(), position).map(id -> HttpAnswer.noContent()));
+    }
+
+    private static boolean flag(RouteRequest request, String name) {
+        String value = request.query(name).orElse("false");
+        if (!value.matches("true|false")) {
+            throw new MalformedException("file", name + " is true or false");
+        }
+        return value.equals("true");
     }
 
     private static <T> T body(RouteRequest request, Function<JsonObject, T> fields) {

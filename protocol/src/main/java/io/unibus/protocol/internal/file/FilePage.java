@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Some of the complete files of a room, by ascending id.
+ * Some of the files of a room, by ascending id.
  *
  * @param next the value of {@code after} for the next page; empty on the last one
  */

@@ -25,6 +25,9 @@ public record FileReservation(long size, int chunks, Optional<Duration> keep) {
     public static final Duration LONGEST_KEEP = Duration.ofDays(3650);
     public static final String CHUNK_TYPE = "application/octet-stream";
 
+    /** The words by which a refusal for lack of space tells a client that waiting is in vain. They must not change. */
+    public static final String NEVER_FITS = "the file alone exceeds this limit";
+
     /** @throws MalformedException when a value is out of range */
     public FileReservation {
         if (size < 0 || size > MAX_BYTES) {

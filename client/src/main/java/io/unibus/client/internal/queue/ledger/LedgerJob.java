@@ -80,6 +80,16 @@ public final class LedgerJob {
         return job;
     }
 
+    /** Returns a job of which only the file of its result is left. */
+    public static LedgerJob of(DoneJob done, Endpoint submitter, JobTerms terms, Endpoint worker, int attempt) {
+        LedgerJob job = of(done, submitter, terms);
+        job.worker = Optional.of(new WriterId(worker, 0));
+        job.attempts = attempt;
+        job.maxAttempts = Math.max(attempt, job.maxAttempts);
+        job.result = Optional.of(new RecordRef(done.id(), done.position(), done.file()));
+        return job;
+    }
+
     void waitFor(long time) {
         status = Status.WAITING;
         due = time;

@@ -187,6 +187,10 @@ public final class LedgerState {
         return Optional.ofNullable(jobs.get(id));
     }
 
+    public Collection<DoneJob> doneJobs() {
+        return Collections.unmodifiableCollection(done.values());
+    }
+
     public Optional<DoneJob> doneJob(BinaryId id) {
         return Optional.ofNullable(done.get(id));
     }

@@ -2,6 +2,7 @@ package io.unibus.client.internal.queue.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.file.StoredFile;
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.StoredFrame;
@@ -10,7 +11,9 @@ import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.job.JobRequest;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -101,8 +104,42 @@ public final class EndedJobs implements LedgerObserver {
         }
     }
 
-    /** Finds one job. If it has a key, the ledger knows where it ended. */
+    /** Finds one job, in the log or by the file of its result. */
     public Optional<LedgerJob> find(BinaryId id) {
+        return findInLog(id).or(() -> findByResult(id, Optional.empty()));
+    }
+
+    /**
+     * Finds a job by the file of its result, which outlasts the log.
+     *
+     * @param terms those of the job, if a submitter has told them
+     */
+    public Optional<LedgerJob> findByResult(BinaryId id, Optional<JobTerms> terms) {
+        Optional<DoneJob> done;
+        synchronized (live) {
+            done = live.state().doneJob(id);
+        }
+        Optional<StoredFile> file = done.flatMap(DoneJob::file)
+                .map(BinaryId::toString)
+                .flatMap(stored -> host.files().describe(stored));
+        return file.flatMap(ResultName::of)
+                .filter(name -> name.job().equals(id))
+                .map(name -> LedgerJob.of(
+                        done.orElseThrow(),
+                        name.submitter(),
+                        terms.orElseGet(() -> new JobTerms(
+                                name.service(),
+                                JobRequest.to(name.service()).lease().toMillis(),
+                                1,
+                                0,
+                                "",
+                                "")),
+                        file.orElseThrow().sender(),
+                        name.attempt()));
+    }
+
+    /** Finds one job. If it has a key, the ledger knows where it ended. */
+    public Optional<LedgerJob> findInLog(BinaryId id) {
         Optional<DoneJob> done;
         synchronized (live) {
             done = live.state().doneJob(id);

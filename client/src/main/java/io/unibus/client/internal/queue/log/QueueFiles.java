@@ -15,6 +15,7 @@ import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobRequest;
+import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -56,10 +57,11 @@ public final class QueueFiles implements LedgerObserver {
         if (!needsFile(content)) {
             return new QueueContent(content.type(), content.bytes());
         }
-        return new QueueContent(
-                content.type(),
-                new BinaryOutput().number(content.size()).toBytes(),
-                Optional.of(BinaryId.parse(host.files().hold(content, timeout))));
+        return referenceTo(host.files().hold(content, timeout), content.type(), content.size());
+    }
+
+    public static QueueContent referenceTo(String file, MessageType type, long size) {
+        return new QueueContent(type, new BinaryOutput().number(size).toBytes(), Optional.of(BinaryId.parse(file)));
     }
 
     /** Returns the content of a record for the program, without reading its file yet. */
