@@ -45,7 +45,7 @@ class FilesTest(BusTest):
     @asynchronous
     async def test_jobs_and_results_have_any_size(self) -> None:
         mine, theirs = await self.shared_room(queue=True)
-        worker = await theirs.work("copy", unibus.in_thread(lambda job: b"".join(job.chunks())))
+        worker = await theirs.work("copy", unibus.in_thread(lambda job: b"".join(job.chunks())), drop_old_results=True)
         self.addCleanup(lambda: run(worker.aclose()))
         texts = ["small", "x" * (1 << 20)]
         jobs = await mine.submit_all(unibus.JobRequest("copy", text) for text in texts)

@@ -174,6 +174,8 @@ export interface OfferOptions extends Abortable {
 export interface WorkOptions extends OfferOptions {
   /** Limits the jobs that all workers of a queue together start within a period. Give each worker the same limit. */
   rateLimit?: RateLimit | undefined;
+  /** Lets a large result that finds no space displace the oldest ones of this member and service. By default, its job waits. */
+  dropOldResults?: boolean | undefined;
 }
 
 export interface RateLimit {

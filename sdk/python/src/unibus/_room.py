@@ -339,11 +339,13 @@ class Room:
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
         rate_limit: tuple[int, float] | None = None,
+        drop_old_results: bool = False,
     ) -> Service:
         """Takes jobs. After an exception of the handler, a queue tries the job again, and a room with history fails it for good.
 
         The handler's task is cancelled when its job is cancelled or lost, or its time limit has passed.
         A `rate_limit` of ``(10, 60)`` lets all workers of a queue together start 10 jobs in 60 s. Give each worker the same limit.
+        A large result that finds no space waits. With `drop_old_results`, it displaces the oldest ones of this member and service.
         """
 
         async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
@@ -359,7 +361,8 @@ class Room:
         self._check_queue_options(rate_limit)
         starts, period = (None, None) if rate_limit is None else rate_limit
         rate: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period)}
-        return self._offer("work", _terms(service, description, concurrency, allow) | rate | {"takes_files": True}, handle)
+        files: Json = {"takes_files": True, "drop_old_results": drop_old_results or None}
+        return self._offer("work", _terms(service, description, concurrency, allow) | rate | files, handle)
 
     async def members(self) -> list[Member]:
         """Lists the members; in an encrypted room, as its owners have signed them."""

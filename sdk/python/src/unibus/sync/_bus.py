@@ -160,11 +160,12 @@ class Room(_Twinned[_room.Room]):
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
         rate_limit: tuple[int, float] | None = None,
+        drop_old_results: bool = False,
     ) -> Service:
         """Takes jobs like `unibus.Room.work`, and runs their handler in up to `concurrency` threads."""
         return Service(
             self._twin.work(
-                service, in_thread(handler), description=description, concurrency=concurrency, allow=allow, rate_limit=rate_limit
+                service, in_thread(handler), description=description, concurrency=concurrency, allow=allow, rate_limit=rate_limit, drop_old_results=drop_old_results
             )
         )
 

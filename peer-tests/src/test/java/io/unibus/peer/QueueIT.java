@@ -17,6 +17,7 @@ import io.unibus.client.job.JobQueue;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSleepException;
 import io.unibus.client.job.QueueStats;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomPolicy;
 import io.unibus.protocol.frame.MessageType;
@@ -88,6 +89,26 @@ final class QueueIT {
 
         assertAllDone(full.accepted());
         assertAllDone(room.jobs().submitAll(jobsOf(15, 200_000)));
+    }
+
+    @Test
+    void aResultInAFileOutlivesTheLog() {
+        BusRoom room = queueOf(1);
+        invite(room, "bob").work("zeros", job -> job.reply(MessageType.BYTES, new byte[Integer.parseInt(job.text())]));
+        JobHandle small = room.jobs().submit("zeros", "1");
+        JobHandle large = room.jobs().submit("zeros", "1000000");
+        Endpoint worker = large.await(SOON).worker();
+        for (int i = 0; i < 14; i++) {
+            room.jobs().submit("zeros", "800000").await(SOON);
+        }
+
+        JobQueue later = invite(room, "carol");
+        assertThat(later.find(small.id())).isEmpty();
+        JobHandle found = later.find(large.id().substring(0, 12)).orElseThrow();
+        assertThat(found.info().service()).isEqualTo("zeros");
+        assertThat(found.info().submitter()).isEqualTo(alice.endpoint());
+        assertThat(found.await(SOON).worker()).isEqualTo(worker);
+        assertThat(later.find(large.id()).orElseThrow().await(SOON).bytes()).hasSize(1_000_000);
     }
 
     @Test

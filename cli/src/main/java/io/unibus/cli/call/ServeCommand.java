@@ -97,6 +97,12 @@ public final class ServeCommand extends BusRoomCommand {
     private @Nullable StartRate rateLimit;
 
     @Option(
+            names = "--drop-old-results",
+            description =
+                    "With --jobs in a queue: delete the oldest large results when a new one finds no space. Default: the job waits.")
+    private boolean dropOldResults;
+
+    @Option(
             names = "--description",
             paramLabel = "TEXT",
             description = "A description that members see in `unibus who`.")
@@ -138,7 +144,12 @@ public final class ServeCommand extends BusRoomCommand {
             throw new ParameterException(
                     spec.commandLine(), "--rate-limit is for the jobs of a queue: give --jobs too");
         }
+        if (dropOldResults && !jobs) {
+            throw new ParameterException(
+                    spec.commandLine(), "--drop-old-results is for the jobs of a queue: give --jobs too");
+        }
         ServiceOffer offer = ServiceOffer.named(service)
+                .dropOldResults(dropOldResults)
                 .description(description)
                 .concurrency((int) Math.min(concurrency, Integer.MAX_VALUE));
         return rateLimit == null ? offer : offer.rateLimit(rateLimit.starts(), rateLimit.period());

@@ -1,5 +1,7 @@
 package io.unibus.cli.options;
 
+import io.unibus.cli.program.ExitCode;
+import io.unibus.cli.program.FatalException;
 import io.unibus.client.Profile;
 import io.unibus.client.internal.text.TypedPath;
 import java.nio.file.Files;
@@ -31,6 +33,10 @@ public final class ProfileOption {
 
     /** Returns the file of the named profile, or else of the default one. It need not exist. */
     public Path file() {
+        String variable = System.getenv().getOrDefault("UNIBUS_PROFILE", "");
+        if (given == null && TypedPath.isMissingDirectory(variable) && !Files.exists(Profile.locate())) {
+            throw new FatalException(ExitCode.CONFIGURATION, "UNIBUS_PROFILE: " + TypedPath.explainSlash(variable));
+        }
         return given == null ? Profile.locate() : given;
     }
 

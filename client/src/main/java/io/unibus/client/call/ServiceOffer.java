@@ -34,6 +34,7 @@ public final class ServiceOffer {
     private final Set<Endpoint> allowed;
     private final Optional<StartRate> rateLimit;
     private final OptionalLong bufferLimit;
+    private final boolean dropsOldResults;
 
     private ServiceOffer(
             String name,
@@ -41,13 +42,15 @@ public final class ServiceOffer {
             int concurrency,
             Set<Endpoint> allowed,
             Optional<StartRate> rateLimit,
-            OptionalLong bufferLimit) {
+            OptionalLong bufferLimit,
+            boolean dropsOldResults) {
         this.name = MessageLimits.requireService(name);
         this.description = MessageLimits.requireDescription(description);
         this.concurrency = MessageLimits.requireCapacity(concurrency);
         this.allowed = allowed;
         this.rateLimit = rateLimit;
         this.bufferLimit = bufferLimit;
+        this.dropsOldResults = dropsOldResults;
     }
 
     /**
@@ -57,17 +60,17 @@ public final class ServiceOffer {
      * @throws MalformedException when it has another form, as do the options when their value is out of range
      */
     public static ServiceOffer named(String name) {
-        return new ServiceOffer(name, "", DEFAULT_CONCURRENCY, Set.of(), Optional.empty(), OptionalLong.empty());
+        return new ServiceOffer(name, "", DEFAULT_CONCURRENCY, Set.of(), Optional.empty(), OptionalLong.empty(), false);
     }
 
     /** Sets what members see beside the name, at most 256 characters. */
     public ServiceOffer description(String text) {
-        return new ServiceOffer(name, text, concurrency, allowed, rateLimit, bufferLimit);
+        return new ServiceOffer(name, text, concurrency, allowed, rateLimit, bufferLimit, dropsOldResults);
     }
 
     /** Sets the number of handlers that run at once, from 1 to 1,024. A further call goes to another worker, or is {@code busy}. */
     public ServiceOffer concurrency(int handlers) {
-        return new ServiceOffer(name, description, handlers, allowed, rateLimit, bufferLimit);
+        return new ServiceOffer(name, description, handlers, allowed, rateLimit, bufferLimit, dropsOldResults);
     }
 
     /**
@@ -80,7 +83,8 @@ public final class ServiceOffer {
             throw new IllegalArgumentException(
                     "name at least one caller, or leave out allow(...) to serve all members");
         }
-        return new ServiceOffer(name, description, concurrency, Set.copyOf(List.of(callers)), rateLimit, bufferLimit);
+        return new ServiceOffer(
+                name, description, concurrency, Set.copyOf(List.of(callers)), rateLimit, bufferLimit, dropsOldResults);
     }
 
     /**
@@ -89,11 +93,29 @@ public final class ServiceOffer {
      */
     public ServiceOffer rateLimit(int starts, Duration period) {
         return new ServiceOffer(
-                name, description, concurrency, allowed, Optional.of(new StartRate(starts, period)), bufferLimit);
+                name,
+                description,
+                concurrency,
+                allowed,
+                Optional.of(new StartRate(starts, period)),
+                bufferLimit,
+                dropsOldResults);
     }
 
     public Optional<StartRate> rateLimit() {
         return rateLimit;
+    }
+
+    /**
+     * Lets a large result that finds no space displace the oldest ones that this member has stored for this service. By default, its job
+     * waits for space. It affects only the jobs of a queue.
+     */
+    public ServiceOffer dropOldResults(boolean drops) {
+        return new ServiceOffer(name, description, concurrency, allowed, rateLimit, bufferLimit, drops);
+    }
+
+    public boolean dropsOldResults() {
+        return dropsOldResults;
     }
 
     /**
@@ -107,7 +129,8 @@ public final class ServiceOffer {
             throw new IllegalArgumentException(
                     "the buffer limit must be at least 4 MiB, or single calls would exceed it");
         }
-        return new ServiceOffer(name, description, concurrency, allowed, rateLimit, OptionalLong.of(bytes));
+        return new ServiceOffer(
+                name, description, concurrency, allowed, rateLimit, OptionalLong.of(bytes), dropsOldResults);
     }
 
     public OptionalLong bufferLimit() {

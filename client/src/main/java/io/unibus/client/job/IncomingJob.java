@@ -132,7 +132,7 @@ public interface IncomingJob {
      * Stores the value of a step unless it has one, and returns the one that counts. Waits until the queue has it, also through an
      * outage, or until this attempt is cancelled.
      *
-     * @throws CallException {@code too-large}; {@code queue-full}; {@code too-many-steps} after 1,000; or the {@link #cancellation}
+     * @throws CallException {@code too-large}; {@code queue-full} if no wait for space can help; {@code too-many-steps} after 1,000; or the {@link #cancellation}
      */
     default CallPart storeStep(String name, MessageType type, byte[] bytes) {
         throw QueueLimits.needsQueue("steps");

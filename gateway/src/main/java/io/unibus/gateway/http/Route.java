@@ -76,7 +76,10 @@ public record Route(String method, String path, String operation, Body body, Lis
                     Body.OPTIONAL_CONTENT,
                     "cron zone service lease_ms attempts " + JOB),
             delete(ROOM + "/schedules/{name}", "schedules.remove"),
-            get(ROOM + "/work/{service}", "work", OFFER + " rate_starts rate_period_ms confirms_end takes_files"),
+            get(
+                    ROOM + "/work/{service}",
+                    "work",
+                    OFFER + " rate_starts rate_period_ms drop_old_results confirms_end takes_files"),
             get(ROOM + "/files", "files.list", "all"),
             post(ROOM + "/files/{name}", "files.put", Body.CONTENT, "keep_ms"),
             get(ROOM + "/files/{name}", "files.get", "timeout_ms"),

@@ -52,7 +52,7 @@ final class FileOperations {
      * Answers a request with work on this thread, which the end of the request or a time-out interrupts. The time-out is reported when
      * the work has stopped, so that the program can use the same path again at once.
      */
-    private static void answer(OpenRequest request, Optional<Duration> timeout, Callable<JsonMap> work) {
+    static void answer(OpenRequest request, Optional<Duration> timeout, Callable<JsonMap> work) {
         FutureTask<JsonMap> task = new FutureTask<>(work);
         CompletableFuture<Boolean> timer = new CompletableFuture<>();
         var unused = timer.thenRun(() -> task.cancel(true));
@@ -79,7 +79,7 @@ final class FileOperations {
     }
 
     /** Answers like {@link #answer}, when it is the turn of this transfer. */
-    static void transfer(OpenRequest request, Supplier<JsonMap> work) {
+    private static void transfer(OpenRequest request, Supplier<JsonMap> work) {
         answer(request, Optional.empty(), () -> inTurn(work));
     }
 

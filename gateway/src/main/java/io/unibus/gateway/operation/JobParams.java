@@ -100,7 +100,8 @@ final class JobParams {
         if (starts.isPresent() != period.isPresent()) {
             throw GatewayException.invalidParams("a rate limit needs both rate_starts and rate_period_ms");
         }
-        ServiceOffer offer = Params.offer(params);
+        ServiceOffer offer = Params.offer(params)
+                .dropOldResults(params.bool("drop_old_results").orElse(false));
         return starts.isPresent() ? offer.rateLimit(starts.get(), period.orElseThrow()) : offer;
     }
 }

@@ -16,6 +16,7 @@ import io.unibus.gateway.view.Item;
 import io.unibus.gateway.view.JobViews;
 import io.unibus.gateway.view.JsonViews;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -63,11 +64,12 @@ final class WorkOperations {
         throw new GatewayException("unknown-stream", "this stream is no job, or its attempt has ended");
     }
 
-    /** Sets the result before the stream finishes, so that the program learns when its file may go. */
+    /** Sets the result before the stream finishes, so that the program learns when its file may go. The queue bounds these uploads. */
     static void reply(OpenRequest request, JsonMap params) {
         JobContent content = FileOperations.requiredContent(request, params);
-        FileOperations.transfer(
+        FileOperations.answer(
                 request,
+                Optional.empty(),
                 () -> streamOf(request, params).use(job -> {
                     job.replyWith(content);
                     return Json.object();

@@ -402,6 +402,7 @@ paths:
         - $ref: "#/components/parameters/description"
         - $ref: "#/components/parameters/concurrency"
         - $ref: "#/components/parameters/allow"
+        - $ref: "#/components/parameters/drop_old_results"
         - $ref: "#/components/parameters/rate_starts"
         - $ref: "#/components/parameters/rate_period_ms"
         - $ref: "#/components/parameters/confirms_end"
@@ -776,6 +777,7 @@ components:
     phases: {name: phases, in: query, schema: {type: array, items: {type: string, enum: [waiting, delayed, running, done, failed, cancelled]}}, description: "Needs a queue, which by default lists its open and its failed jobs."}
     cron: {name: cron, in: query, required: true, schema: {type: string}, description: "Five fields as in a crontab, or six with the seconds first."}
     zone: {name: zone, in: query, schema: {type: string}, description: "A time zone such as Europe/Berlin; UTC by default."}
+    drop_old_results: {name: drop_old_results, in: query, schema: {type: boolean}, description: "Lets a large result that finds no space displace the oldest ones."}
     rate_starts: {name: rate_starts, in: query, schema: {type: integer, format: int64}, description: "The jobs that all workers together may start within `rate_period_ms`. Needs a queue."}
     rate_period_ms: {name: rate_period_ms, in: query, schema: {type: integer, format: int64}, description: "The period of `rate_starts`."}
     confirms_end: {name: confirms_end, in: query, schema: {type: boolean}, description: "Promises to finish or delete the stream of a cancelled call or job when its handler has ended. Its slot is taken until then."}

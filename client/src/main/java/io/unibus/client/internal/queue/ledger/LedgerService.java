@@ -80,7 +80,8 @@ public final class LedgerService {
         }
     }
 
-    boolean offers(LedgerJob job) {
+    /** Returns whether a job waits, and no other one of its group is ahead of it. */
+    public boolean offers(LedgerJob job) {
         Backlog backlog = backlogs.get(job.source().submitter());
         return backlog != null && backlog.setOf(job).contains(job);
     }

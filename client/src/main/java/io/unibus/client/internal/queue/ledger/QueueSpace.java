@@ -41,6 +41,12 @@ public final class QueueSpace {
         return fits(eighths, added) && (pins.containsKey(position) || pinned + charge <= sizes.budget() * eighths / 8);
     }
 
+    /** Returns whether steps stay within some sixteenths of the limits. This is advice for workers, and no rule of the ledger. */
+    public boolean staysWithin(int sixteenths, long addedWeight, long addedCharge) {
+        return weight + addedWeight <= sizes.stateBytes() * sixteenths / 16
+                && pinned + addedCharge <= sizes.budget() * sixteenths / 16;
+    }
+
     void add(int added) {
         weight += added;
     }

@@ -35,6 +35,7 @@ final class QueueAttempt {
     final long token;
     final int number;
     final HandlerRun run = new HandlerRun();
+    final AttemptSpace space;
 
     private final QueueLog log;
     private final LiveLedger live;
@@ -77,6 +78,10 @@ final class QueueAttempt {
     @GuardedBy("live")
     private long progressAt;
 
+    /** Whether it was ended from outside, so that it waits for no step. */
+    @GuardedBy("live")
+    private boolean isStopped;
+
     /** Creates the attempt for a job that was just taken. The caller holds the ledger's monitor. */
     QueueAttempt(QueueLog log, LedgerJob job) {
         this.log = log;
@@ -84,6 +89,7 @@ final class QueueAttempt {
         this.clock = live.clock();
         this.job = job;
         this.token = job.token();
+        this.space = new AttemptSpace(live, job, this::progress);
         this.number = job.attempts();
         this.failures = Math.max(0, job.terms().attempts() - (job.maxAttempts() - job.attempts()) - 1);
     }
@@ -145,7 +151,7 @@ final class QueueAttempt {
     /** Follows the ledger and the clock, and returns whether the attempt is over. */
     boolean review() {
         synchronized (live) {
-            if (clock.isDue(limitAt)) {
+            if (clock.isDue(space.extend(limitAt))) {
                 limitAt = LeaseClock.NEVER;
                 CallException late = new CallException("time-limit", "the attempt has passed the job's time limit");
                 stop(late, failure(late.code(), late.getMessage(), Optional.of(nextBackoff())), TIME_LIMIT_GRACE);
@@ -171,7 +177,8 @@ final class QueueAttempt {
 
     @GuardedBy("live")
     private void write() {
-        boolean isEnding = outcome.isPresent() && (!isRunning || clock.isDue(overruleAt));
+        boolean awaitsSteps = space.keepsSteps() && !isStopped && !(outcome.orElse(null) instanceof QueueRecord.Done);
+        boolean isEnding = outcome.isPresent() && !awaitsSteps && (!isRunning || clock.isDue(overruleAt));
         if (progress.isPresent() && (isEnding || (isOver(writtenProgress) && clock.isDue(progressAt)))) {
             writtenProgress =
                     Optional.of(log.writer().write(new QueueRecord.Progress(job.id(), token, progress.get())));
@@ -205,7 +212,7 @@ final class QueueAttempt {
         return decided;
     }
 
-    void progress(String text) {
+    private void progress(String text) {
         synchronized (live) {
             if (progress.isEmpty()) {
                 live.wake();
@@ -221,6 +228,7 @@ final class QueueAttempt {
 
     private void stop(String why, Duration grace) {
         synchronized (live) {
+            isStopped = true;
             if (isRunning || outcome.isEmpty()) {
                 stop(
                         new CallException(CallException.CANCELLED, why),
@@ -263,7 +271,11 @@ final class QueueAttempt {
             if (end.orElse(null) instanceof HandlerRun.Replied replied) {
                 decide(new QueueRecord.Done(job.id(), token, replied.result()));
             } else if (end.orElse(null) instanceof HandlerRun.Threw threw) {
-                decide(failure(threw.code(), threw.text(), delayAfter(threw)));
+                CallException refusal = space.refusal().orElse(null);
+                decide(
+                        refusal == null || threw.thrown() instanceof JobFailureException
+                                ? failure(threw.code(), threw.text(), delayAfter(threw))
+                                : failure(refusal.code(), refusal.getMessage(), Optional.empty()));
             }
             if (!(outcome.orElse(null) instanceof QueueRecord.Done)) {
                 log.files().discard(run.result());

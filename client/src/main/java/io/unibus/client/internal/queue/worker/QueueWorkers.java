@@ -35,6 +35,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
 
     private final QueueLog log;
     private final LiveLedger live;
+    private final StepSpace steps;
 
     @GuardedBy("live")
     private final Map<String, Service> services = new LinkedHashMap<>();
@@ -49,12 +50,14 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         final ServiceOffer offer;
         final JobHandler handler;
         final Runnable withdrawal;
+        final QueuedJob.Stores stores;
         final TakeRanks ranks = new TakeRanks(log.writer().id(), live.clock());
 
         Service(ServiceOffer offer, JobHandler handler, Runnable withdrawal) {
             this.offer = offer;
             this.handler = handler;
             this.withdrawal = withdrawal;
+            this.stores = new QueuedJob.Stores(steps, new ResultSpace(log, offer));
         }
 
         /** {@inheritDoc} Their outcomes are stored by then. */
@@ -79,6 +82,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     public QueueWorkers(QueueLog log) {
         this.log = log;
         this.live = log.live();
+        this.steps = new StepSpace(log, this);
     }
 
     public ServiceHandle add(ServiceOffer offer, JobHandler handler) {
@@ -118,6 +122,11 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
         return serviceFor(job).isPresent();
     }
 
+    /** Returns the number of jobs like this one that this client runs at once. */
+    int slotsFor(JobSource job) {
+        return serviceFor(job).map(service -> service.offer.concurrency()).orElse(0);
+    }
+
     public boolean hasServices() {
         synchronized (live) {
             return !services.isEmpty();
@@ -153,13 +162,15 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
                         new AttemptKey(job.id(), job.token()), first -> new QueueAttempt(log, job));
                 if (!job.isCancelling() && attempt.begin()) {
                     serviceFor(job.source())
-                            .ifPresentOrElse(service -> QueuedJob.start(log, attempt, service.handler), () -> {
-                                attempt.handBack(); // the service was closed while its take was on its way
-                                attempt.returned(Optional.empty());
-                            });
+                            .ifPresentOrElse(
+                                    service -> QueuedJob.start(log, attempt, service.handler, service.stores), () -> {
+                                        attempt.handBack(); // the service was closed while its take was on its way
+                                        attempt.returned(Optional.empty());
+                                    });
                 }
                 shortestLease = Math.min(shortestLease, job.terms().leaseNanos());
             }
+            steps.review();
             attempts.values().removeIf(QueueAttempt::review);
             if (!held.isEmpty() && live.clock().isDue(log.writer().renewedAt() + shortestLease / 3)) {
                 log.writer().renew();
@@ -198,7 +209,9 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     @GuardedBy("live")
     private Optional<QueueRecord.Take> takeFor(Service service) {
         ServiceOffer offer = service.offer;
-        List<QueueAttempt> own = attemptsOf(offer.name());
+        List<QueueAttempt> own = attemptsOf(offer.name()).stream()
+                .filter(attempt -> !steps.lendsSlot(attempt))
+                .toList();
         int busy = (int) own.stream().filter(QueueAttempt::takesSlot).count();
         LedgerService jobs = live.state().services().get(offer.name());
         if (busy >= offer.concurrency() || jobs == null) {

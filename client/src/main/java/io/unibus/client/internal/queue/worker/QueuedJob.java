@@ -8,7 +8,6 @@ import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.job.HandlerRun;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
-import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.FrameCache;
 import io.unibus.client.internal.queue.log.LiveLedger;
 import io.unibus.client.internal.queue.log.QueueLog;
@@ -37,12 +36,16 @@ import java.util.concurrent.CompletableFuture;
 final class QueuedJob implements IncomingJob {
     private static final MessageType SLEEP = new MessageType("unibus/sleep");
 
+    record Stores(StepSpace steps, ResultSpace results) {}
+
     private final QueueLog log;
+    private final Stores stores;
     private final QueueAttempt attempt;
     private final LedgerJob job;
     private final QueueRecord.Submit record;
 
-    private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record) {
+    private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record, Stores stores) {
+        this.stores = stores;
         this.log = log;
         this.attempt = attempt;
         this.job = attempt.job;
@@ -50,14 +53,15 @@ final class QueuedJob implements IncomingJob {
     }
 
     /** Fetches the content of an attempt, and then runs its handler on a thread of its own. */
-    static void start(QueueLog log, QueueAttempt attempt, JobHandler handler) {
+    static void start(QueueLog log, QueueAttempt attempt, JobHandler handler, Stores stores) {
         CompletableFuture<Optional<FrameCache.SignedRecord>> content =
                 catchUpIfMissing(log, log.records().readTaken(attempt.job.source()));
         var unused = attempt.decided().thenRun(() -> content.cancel(false));
         var unusedToo = content.whenCompleteAsync(
                 (found, failure) -> {
                     try {
-                        attempt.returned(failure == null ? run(log, attempt, found, handler) : Optional.empty());
+                        attempt.returned(
+                                failure == null ? run(log, attempt, found, handler, stores) : Optional.empty());
                     } catch (RuntimeException | Error e) {
                         log.host().failed(e);
                     }
@@ -76,7 +80,11 @@ final class QueuedJob implements IncomingJob {
 
     /** Runs the handler only on what the submitter has signed, whatever a checkpoint has said about the job. */
     private static Optional<HandlerRun.Outcome> run(
-            QueueLog log, QueueAttempt attempt, Optional<FrameCache.SignedRecord> found, JobHandler handler) {
+            QueueLog log,
+            QueueAttempt attempt,
+            Optional<FrameCache.SignedRecord> found,
+            JobHandler handler,
+            Stores stores) {
         QueueRecord.Submit record = found.flatMap(signed -> QueueLog.submissionOf(attempt.job, signed))
                 .orElse(null);
         if (record == null && attempt.heldOrCancel().isEmpty()) {
@@ -94,7 +102,7 @@ final class QueuedJob implements IncomingJob {
         }
         attempt.started(record);
         return attempt.run.run(
-                handler, new QueuedJob(log, attempt, record), log.host().reports()::handlerFailed);
+                handler, new QueuedJob(log, attempt, record, stores), log.host().reports()::handlerFailed);
     }
 
     private static CallException missing(String what) {
@@ -176,13 +184,13 @@ final class QueuedJob implements IncomingJob {
     @Override
     public void replyWith(JobContent content) {
         if (!attempt.decided().isDone()) {
-            attempt.run.reply(log.files().store(content, BoundedWaits.FOR_EVER));
+            attempt.run.reply(stores.results().store(attempt, content, this::pause));
         }
     }
 
     @Override
     public void progress(String text) {
-        attempt.progress(QueueLimits.requireProgress(text));
+        attempt.space.progress(QueueLimits.requireProgress(text));
     }
 
     @Override
@@ -247,13 +255,7 @@ final class QueuedJob implements IncomingJob {
     /** Returns whether the step is known to be stored. */
     private boolean write(QueueRecord.Step step) {
         try {
-            RecordVerdict.Kind verdict =
-                    await(log.writer().write(step).effects()).get(0).verdict().kind();
-            if (verdict == RecordVerdict.Kind.FULL) {
-                throw new CallException(
-                        "queue-full", "the queue has no space for a step: store less, or use a larger queue");
-            }
-            return verdict == RecordVerdict.Kind.APPLIED;
+            return await(stores.steps().store(attempt, step));
         } catch (OutcomeUnknownException e) {
             return false;
         }
@@ -274,6 +276,10 @@ final class QueuedJob implements IncomingJob {
             attempt.leave("the job sleeps", new QueueRecord.Release(job.id(), attempt.token, until));
             throw new JobSleepException(Instant.ofEpochMilli(until));
         }
+    }
+
+    private void pause(Duration time) {
+        block(() -> log.host().runtime().await(attempt.decided(), time));
     }
 
     /** Waits for as long as the attempt lasts. */

@@ -1,0 +1,168 @@
+package io.unibus.client.internal.queue.worker;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.ClientClosedException;
+import io.unibus.client.ClientException;
+import io.unibus.client.ProblemException;
+import io.unibus.client.call.ServiceOffer;
+import io.unibus.client.file.StoredFile;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.DoneJob;
+import io.unibus.client.internal.queue.log.HeldFiles;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.QueueFiles;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.log.ResultName;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.runtime.ClientLog;
+import io.unibus.client.job.JobContent;
+import io.unibus.protocol.internal.file.FileReservation;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Stores the results of one service. A large one waits for space, and displaces old ones if the offer allows that. Thread-safe. */
+final class ResultSpace {
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+    /** The time that a waiting submitter gets to fetch a result before that may give way. */
+    private static final long LEAST_AGE_MILLIS = 10_000;
+
+    private static final long LIST_INTERVAL = Duration.ofSeconds(5).toNanos();
+
+    /** Bounds the memory of uploads. A result that waits for space holds no permit. */
+    private static final int MAX_UPLOADS = 8;
+
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final ServiceOffer offer;
+    private final Semaphore uploads = new Semaphore(MAX_UPLOADS, true);
+
+    /** The jobs whose results may give way, oldest first. */
+    @GuardedBy("live")
+    private final Queue<DoneJob> droppable = new ArrayDeque<>();
+
+    @GuardedBy("live")
+    private long listAt;
+
+    ResultSpace(QueueLog log, ServiceOffer offer) {
+        this.log = log;
+        this.live = log.live();
+        this.offer = offer;
+    }
+
+    /** @param pause waits for a time, and throws when the attempt has ended */
+    QueueContent store(QueueAttempt attempt, JobContent content, Consumer<Duration> pause) {
+        if (!QueueFiles.needsFile(content)) {
+            return new QueueContent(content.type(), content.bytes());
+        }
+        ResultName name = new ResultName(
+                offer.name(),
+                attempt.job.id(),
+                attempt.number,
+                attempt.job.source().submitter());
+        try (Upload upload = new Upload(attempt, pause)) {
+            upload.awaitTurn();
+            return QueueFiles.referenceTo(
+                    log.host().files().holdResult(name.text(), content, upload), content.type(), content.size());
+        }
+    }
+
+    private final class Upload implements HeldFiles.SpaceWait, AutoCloseable {
+        private final QueueAttempt attempt;
+        private final Consumer<Duration> pause;
+        private boolean hasTurn;
+        private boolean hasWaited;
+
+        Upload(QueueAttempt attempt, Consumer<Duration> pause) {
+            this.attempt = attempt;
+            this.pause = pause;
+        }
+
+        void awaitTurn() {
+            try {
+                uploads.acquire();
+                hasTurn = true;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new ClientClosedException("the upload of the result was stopped");
+            }
+        }
+
+        @Override
+        public void after(ProblemException refusal) {
+            if (refusal.detail().contains(FileReservation.NEVER_FITS)) {
+                throw attempt.space.refuse(refusal.code(), "the result cannot be stored. " + refusal.detail());
+            }
+            if (offer.dropsOldResults() && dropOldest()) {
+                return;
+            }
+            if (!hasWaited) {
+                hasWaited = true;
+                attempt.space.beginWait("its result (" + refusal.code()
+                        + "): delete files that `unibus file list --all` shows, or raise the limit");
+                ClientLog.warn("job {0} waits for space for its result. {1}", attempt.job.id(), refusal.detail());
+            }
+            hasTurn = false;
+            uploads.release();
+            pause.accept(RETRY_DELAY);
+            awaitTurn();
+        }
+
+        @Override
+        public void close() {
+            if (hasTurn) {
+                uploads.release();
+            }
+            if (hasWaited) {
+                attempt.space.endWait();
+            }
+        }
+    }
+
+    /** Returns whether it has deleted a result. */
+    private boolean dropOldest() {
+        try {
+            listIfDue();
+            DoneJob oldest;
+            synchronized (live) {
+                oldest = droppable.peek();
+                if (oldest == null || Math.abs(log.host().runtime().millis() - oldest.ended()) < LEAST_AGE_MILLIS) {
+                    return false;
+                }
+                droppable.remove();
+            }
+            log.host().files().delete(oldest.file().orElseThrow().toString());
+            return true;
+        } catch (ClientException e) { // an outage, or another worker was quicker
+            ClientLog.debug("no old result was dropped: {0}", e.getMessage());
+            return e instanceof ProblemException problem && problem.hasCode("file-not-found");
+        }
+    }
+
+    private void listIfDue() {
+        synchronized (live) {
+            if (!droppable.isEmpty() || live.clock().now() < listAt) {
+                return;
+            }
+            listAt = live.clock().now() + LIST_INTERVAL;
+        }
+        Set<BinaryId> own = log.host().files().listAll().stream()
+                .filter(file -> file.kind() == StoredFile.Kind.JOB
+                        && file.sender().equals(log.writer().id().sender()))
+                .filter(file -> ResultName.of(file)
+                        .filter(name -> name.service().equals(offer.name()))
+                        .isPresent())
+                .map(file -> BinaryId.parse(file.id()))
+                .collect(Collectors.toSet());
+        synchronized (live) {
+            droppable.addAll(live.state().doneJobs().stream()
+                    .filter(job -> job.file().filter(own::contains).isPresent())
+                    .toList());
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.unibus.client.internal.queue.worker;
+
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerService;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Says which jobs of a service get the last space of a queue. If all filled it alike, each could lack its last step. So first steps stop
+ * at 14 sixteenths and later ones at 15, and the rest lets one job, the leader, finish. Use it with the ledger's monitor.
+ *
+ * @param leader the oldest job that has a step
+ * @param due the job with the largest share among those that this worker could take now
+ */
+record StepPrecedence(LedgerJob leader, Optional<LedgerJob> due) {
+    static final int FIRST_STEP = 14;
+    static final int LATER_STEP = 15;
+    static final int LEADER = 16;
+
+    /** @param waiter a job of the service, which leads if none has a step */
+    static StepPrecedence of(LedgerState state, LedgerJob waiter, Predicate<LedgerJob> mayTake) {
+        String name = waiter.terms().service();
+        LedgerService service = Objects.requireNonNull(state.services().get(name));
+        List<LedgerJob> open = state.jobs().stream()
+                .filter(job -> job.isOpen() && job.terms().service().equals(name))
+                .toList();
+        List<LedgerJob> begun =
+                open.stream().filter(job -> !job.steps().isEmpty()).toList();
+        return new StepPrecedence(
+                begun.stream()
+                        .filter(job -> job.status() == LedgerJob.Status.RUNNING || service.offers(job))
+                        .findFirst()
+                        .orElse(waiter),
+                Stream.concat(begun.stream(), open.stream())
+                        .filter(mayTake.and(service::offers))
+                        .findFirst());
+    }
+
+    /** Returns the sixteenths of the queue up to which a job may store a step. */
+    int shareOf(LedgerJob job) {
+        if (job.id().equals(leader.id())) {
+            return LEADER;
+        }
+        return job.steps().isEmpty() ? FIRST_STEP : LATER_STEP;
+    }
+}

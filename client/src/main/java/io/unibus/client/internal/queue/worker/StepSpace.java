@@ -1,0 +1,287 @@
+package io.unibus.client.internal.queue.worker;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.CallException;
+import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.ledger.RecordVerdict;
+import io.unibus.client.internal.queue.log.LiveLedger;
+import io.unibus.client.internal.queue.log.PendingWrite;
+import io.unibus.client.internal.queue.log.QueueLog;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.ClientLog;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Writes the steps of this client, each when the queue has space for it. If waiting handlers fill the slots that other jobs need to free
+ * space, one is <em>parked</em>: it is cancelled, and its job stays held until the value is stored. Thread-safe.
+ */
+final class StepSpace {
+    /** About what a frame adds to the charge of a step, and more than the weight of any step. */
+    private static final int OVERHEAD = 1_024;
+
+    /** The limits of the waiting values, beyond which parking gives a value up. */
+    private static final long MAX_KEPT_BYTES = 32 << 20;
+
+    private static final int MAX_KEPT_STEPS = 2_000;
+
+    private static final long CHECK_INTERVAL = Duration.ofSeconds(1).toNanos();
+
+    /** The pause after a pass over the ledger for each of its jobs, so that a large queue spends little time on them. */
+    private static final long NANOS_PER_JOB = 2_000;
+
+    /** The time after which a step takes the share of a leader that is awake. That one may be waiting for this very job. */
+    private static final long PATIENCE = Duration.ofMinutes(10).toNanos();
+
+    private static final long POSTPONEMENT_MILLIS = 60_000;
+    private static final String REASON =
+            "a step (queue-full): let other jobs finish, cancel some, or forget failed ones";
+
+    private static final class Pending {
+        final QueueAttempt attempt;
+        final QueueRecord.Step step;
+        final int charge;
+        final long since;
+        final CompletableFuture<Boolean> isStored = new CompletableFuture<>();
+        boolean isSent;
+        boolean isWaiting;
+
+        /** Above 0 once the ledger has refused the step. */
+        long retryAt;
+
+        Pending(QueueAttempt attempt, QueueRecord.Step step, long since) {
+            this.attempt = attempt;
+            this.step = step;
+            this.charge = step.value().bytes().length + OVERHEAD;
+            this.since = since;
+        }
+    }
+
+    private final QueueLog log;
+    private final LiveLedger live;
+    private final QueueWorkers workers;
+    private final long budget;
+
+    @GuardedBy("live")
+    private final Set<Pending> pending = new LinkedHashSet<>();
+
+    /** The attempts whose handlers have ended, each with the job to which it leaves its slot. */
+    @GuardedBy("live")
+    private final Map<QueueAttempt, LedgerJob> lent = new HashMap<>();
+
+    @GuardedBy("live")
+    private long sentCharge;
+
+    @GuardedBy("live")
+    private long sentWeight;
+
+    @GuardedBy("live")
+    private long reviewAt;
+
+    @GuardedBy("live")
+    private long warnAt;
+
+    StepSpace(QueueLog log, QueueWorkers workers) {
+        this.log = log;
+        this.live = log.live();
+        this.workers = workers;
+        this.budget = log.host().policy().maxBytes();
+    }
+
+    /** Returns whether the step is known to be stored. It fails as {@code queue-full} if the end of no other job would make space. */
+    CompletableFuture<Boolean> store(QueueAttempt attempt, QueueRecord.Step step) {
+        Pending added = new Pending(attempt, step, live.clock().now());
+        synchronized (live) {
+            pending.add(added);
+            if (fits(added, StepPrecedence.FIRST_STEP)) {
+                send(added);
+            } else {
+                attempt.space.keepStep(step);
+                live.wake();
+            }
+        }
+        return added.isStored;
+    }
+
+    /** A step that does not lead also leaves space for some of its own size, which the leader is likely to need. */
+    @GuardedBy("live")
+    private boolean fits(Pending one, int share) {
+        long margin = share == StepPrecedence.LEADER ? 0 : Math.min(8L * one.charge, budget / 8);
+        return live.state().space().staysWithin(share, sentWeight + OVERHEAD, sentCharge + one.charge + margin);
+    }
+
+    @GuardedBy("live")
+    private void send(Pending one) {
+        PendingWrite write = log.writer().write(one.step);
+        one.isSent = true;
+        sentCharge += one.charge;
+        sentWeight += OVERHEAD;
+        var unused = write.effects().whenComplete((effects, failure) -> {
+            synchronized (live) {
+                one.isSent = false;
+                sentCharge -= one.charge;
+                sentWeight -= OVERHEAD;
+                if (failure != null) {
+                    remove(one).completeExceptionally(failure);
+                } else if (effects.get(0).verdict().kind() == RecordVerdict.Kind.FULL) {
+                    one.attempt.space.keepStep(one.step);
+                    one.retryAt = live.clock().now() + CHECK_INTERVAL;
+                } else {
+                    remove(one).complete(effects.get(0).verdict().kind() == RecordVerdict.Kind.APPLIED);
+                }
+            }
+        });
+    }
+
+    @GuardedBy("live")
+    private CompletableFuture<Boolean> remove(Pending one) {
+        pending.remove(one);
+        lent.remove(one.attempt);
+        one.attempt.space.dropStep(one.step);
+        if (one.isWaiting) {
+            one.attempt.space.endWait();
+        }
+        return one.isStored;
+    }
+
+    /** Returns whether another job may have the slot of an attempt. */
+    boolean lendsSlot(QueueAttempt attempt) {
+        synchronized (live) {
+            LedgerJob borrower = lent.get(attempt);
+            return borrower != null && borrower.status() == LedgerJob.Status.WAITING;
+        }
+    }
+
+    void review() {
+        synchronized (live) {
+            if (pending.stream().allMatch(one -> one.isSent)
+                    || !live.isCurrent()
+                    || !live.clock().isDue(reviewAt)) {
+                return;
+            }
+            reviewAt = live.clock().now() + NANOS_PER_JOB * live.state().jobs().size();
+            boolean unused =
+                    live.clock().isDue(reviewAt + CHECK_INTERVAL); // sets the alarm, since sleeps end without a record
+            lent.clear();
+            Map<String, List<Pending>> services = new LinkedHashMap<>();
+            for (Pending one : List.copyOf(pending)) {
+                if (one.attempt.heldOrCancel().isPresent()) {
+                    services.computeIfAbsent(one.attempt.job.terms().service(), first -> new ArrayList<>())
+                            .add(one);
+                } else if (!one.isSent) {
+                    remove(one).complete(false);
+                }
+            }
+            for (List<Pending> steps : services.values()) {
+                reviewService(steps);
+            }
+        }
+    }
+
+    @GuardedBy("live")
+    private void reviewService(List<Pending> steps) {
+        long now = log.host().runtime().millis();
+        StepPrecedence order = StepPrecedence.of(
+                live.state(), jobOf(steps.get(0)), job -> job.due() <= now && workers.worksOn(job.source()));
+        List<Pending> waiting = new ArrayList<>();
+        for (Pending one : steps) {
+            boolean isOverdue = order.leader().due() <= now && live.clock().now() - one.since > PATIENCE;
+            int share = isOverdue ? StepPrecedence.LEADER : order.shareOf(jobOf(one));
+            if (!workers.worksOn(one.attempt.job.source())) { // a worker that stops would lose the value
+                share = Math.max(share, StepPrecedence.LATER_STEP);
+            }
+            if (!one.isSent && !settle(one, share)) {
+                waiting.add(one);
+            }
+        }
+        if (order.due().isPresent()) {
+            makeWay(order, order.due().get(), waiting);
+        }
+    }
+
+    private static LedgerJob jobOf(Pending one) {
+        return one.attempt.heldOrCancel().orElseThrow();
+    }
+
+    /** Sends or refuses a step, and returns false if it must wait. */
+    @GuardedBy("live")
+    private boolean settle(Pending one, int share) {
+        boolean fits = fits(one, share);
+        boolean isAlone = live.state().jobs().size() == 1 && sentCharge == 0;
+        if ((isAlone && (!fits || one.retryAt > 0)) || chargeOf(jobOf(one)) + one.charge > budget) {
+            remove(one)
+                    .completeExceptionally(one.attempt.space.refuse(
+                            "queue-full",
+                            "the queue is too small for the steps of this job: store less, or use a larger queue"));
+            return true;
+        }
+        if (fits && live.clock().isDue(one.retryAt)) {
+            send(one);
+            return true;
+        }
+        if (!one.isWaiting) {
+            one.isWaiting = true;
+            one.attempt.space.beginWait(REASON);
+            if (live.clock().now() >= warnAt) {
+                warnAt = live.clock().now() + PATIENCE;
+                ClientLog.warn("job {0} waits for space for {1}", one.step.job(), REASON);
+            }
+        }
+        return false;
+    }
+
+    private long chargeOf(LedgerJob job) {
+        return Stream.concat(
+                        Stream.of(job.source().record()), job.steps().stream().map(LedgerJob.Step::value))
+                .map(RecordRef::position)
+                .distinct()
+                .mapToLong(live.state().space()::chargeOf)
+                .sum();
+    }
+
+    /** Finds a slot for a job with a larger share. If even the leader waits, any job gets one, since it may need no space to finish. */
+    @GuardedBy("live")
+    private void makeWay(StepPrecedence order, LedgerJob due, List<Pending> waiting) {
+        boolean mayKeep = pending.size() < MAX_KEPT_STEPS
+                && pending.stream().mapToLong(one -> one.charge).sum() < MAX_KEPT_BYTES;
+        boolean takesAny =
+                mayKeep && waiting.stream().anyMatch(one -> order.shareOf(jobOf(one)) == StepPrecedence.LEADER);
+        Pending last = null;
+        Set<QueueAttempt> stuck = new HashSet<>();
+        for (Pending one : waiting) {
+            if (!takesAny && order.shareOf(jobOf(one)) >= order.shareOf(due)) {
+                stuck.add(one.attempt);
+            } else if (one.attempt.runningSince() == LeaseClock.NEVER) {
+                lent.put(one.attempt, due);
+            } else if (!one.attempt.decided().isDone()) {
+                stuck.add(one.attempt);
+                last = one;
+            }
+        }
+        if (last != null && stuck.size() >= workers.slotsFor(due.source())) {
+            park(last, mayKeep);
+        }
+    }
+
+    @GuardedBy("live")
+    private void park(Pending one, boolean keepsValue) {
+        long until = keepsValue ? 0 : log.host().runtime().millis() + POSTPONEMENT_MILLIS;
+        String why = "the job waits for space in the queue, and goes on later";
+        one.attempt.run.cancel(new CallException(CallException.CANCELLED, why));
+        one.attempt.leave(why, new QueueRecord.Release(one.step.job(), one.attempt.token, until));
+        if (!keepsValue) {
+            remove(one).complete(false);
+        }
+    }
+}
