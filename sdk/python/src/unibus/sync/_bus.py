@@ -165,7 +165,13 @@ class Room(_Twinned[_room.Room]):
         """Takes jobs like `unibus.Room.work`, and runs their handler in up to `concurrency` threads."""
         return Service(
             self._twin.work(
-                service, in_thread(handler), description=description, concurrency=concurrency, allow=allow, rate_limit=rate_limit, drop_old_results=drop_old_results
+                service,
+                in_thread(handler),
+                description=description,
+                concurrency=concurrency,
+                allow=allow,
+                rate_limit=rate_limit,
+                drop_old_results=drop_old_results,
             )
         )
 

@@ -212,7 +212,7 @@ final class GatewayApiIT {
         String job = QUEUE + "," + idOf(alice.ask("jobs.submit", service + path));
         alice.ask("jobs.content", job + ",'takes_files':true");
         String stream = "'stream':"
-                + alice.item(alice.open("work", service + ",'takes_files':true"))
+                + alice.item(alice.open("work", service + ",'takes_files':true,'drop_old_results':true"))
                         .get("stream")
                         .orElseThrow();
         alice.ask("reply", stream + ",'text':'replaced'");
