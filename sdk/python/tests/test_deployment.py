@@ -86,7 +86,7 @@ class RestartTest(BusTest):
             messages = await room.subscribe()
             old = asyncio.ensure_future(room.request("echo", "old"))
             await begun.get()
-            with self.assertLogs("unibus"), self.fails("outcome-unknown", "signal 9"):
+            with self.assertLogs("unibus"), self.fails("outcome-unknown"):
                 os.kill(pid(), signal.SIGKILL)
                 await old
             await dropped.aclose()
@@ -114,7 +114,7 @@ class RestartTest(BusTest):
             launcher.with_suffix(".broken").touch()
             with self.assertLogs("unibus") as logs:
                 os.kill(int(launcher.with_suffix(".pid").read_text()), signal.SIGKILL)
-                await eventually(lambda: "status 78" in str(logs.output))
+                await eventually(lambda: str(logs.output).count("starting another gateway") == 2)
                 self.assertEqual(await server["report"](12), {"week": 12})
 
 

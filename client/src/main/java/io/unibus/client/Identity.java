@@ -1,5 +1,6 @@
 package io.unibus.client;
 
+import io.unibus.client.internal.profile.ProfileLine;
 import io.unibus.client.internal.runtime.RequiredLibrary;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.JavaCrypto;
@@ -70,6 +71,10 @@ public final class Identity {
      *     user seed
      */
     public static Identity load(Path file) {
+        if (ProfileLine.isIn(file.toString())) { // which other messages would show
+            throw new IdentityException(
+                    "a whole profile was given in place of a seed file: it belongs in UNIBUS_PROFILE_SECRET");
+        }
         byte[] seed = IdentityFile.readSeed(file);
         try {
             return new Identity(seed);

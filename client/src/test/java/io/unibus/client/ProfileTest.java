@@ -140,6 +140,9 @@ final class ProfileTest {
             assertThat(loaded.urls()).isEqualTo(URLS);
             assertThat(loaded.source()).isEqualTo("UNIBUS_PROFILE_SECRET");
         }
+        assertThatExceptionOfType(IdentityException.class)
+                .isThrownBy(() -> Identity.load(Path.of(line)))
+                .withMessageNotContaining(line);
         for (int length = 20; length < line.length(); length++) {
             refuses(line.substring(0, length), "damaged or incomplete");
         }

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -39,6 +40,11 @@ public final class ProfileLine {
         String text = SavedText.decode(content, MAX_TEXT_BYTES);
         String word = SavedText.unquote(SavedText.strip(text).replaceAll("\\s", ""));
         return ProfileText.parse(word.startsWith(PREFIX) ? SavedText.decode(unpack(word), MAX_TEXT_BYTES) : text);
+    }
+
+    /** Returns whether a text, such as the name of a file, contains such a line. */
+    public static boolean isIn(String text) {
+        return Pattern.compile(PREFIX + "[\\w-]{100}").matcher(text).find();
     }
 
     private static byte[] unpack(String word) {
