@@ -9,6 +9,7 @@ import io.unibus.client.internal.http.HttpQueueStorage;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.RequestSigner;
+import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.token.InviterAddress;
 import io.unibus.protocol.AddUserRequest;
@@ -420,6 +421,11 @@ public final class ControlPlaneClient {
     }
 
     private final class ControlPlaneRoutes implements ControlPlane {
+        @Override
+        public CheckedClock clock() {
+            return http.clock();
+        }
+
         @Override
         public List<BusNode> nodes() {
             return ControlPlaneClient.this.nodes();

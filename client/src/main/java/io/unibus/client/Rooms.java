@@ -35,7 +35,6 @@ import io.unibus.protocol.invitation.InvitationTerms;
 import io.unibus.protocol.invitation.RedeemAnswer;
 import io.unibus.protocol.invitation.RegisteredInvitation;
 import java.security.SecureRandom;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
@@ -146,7 +145,7 @@ public final class Rooms {
         if (policy.encrypted()) {
             return changes.create(subject, policy, ownName);
         }
-        RoomId room = RoomId.generate(Instant.now(), random);
+        RoomId room = RoomId.generate(client.routes().settledClock().instant(), random);
         CreateRoomRequest request = new CreateRoomRequest(Optional.of(room), subject, policy, Map.of());
         return new OutcomeResolver<>(
                         Set.of(), () -> client.createRoom(request), () -> NotFoundAsEmpty.of(() -> client.room(room)))

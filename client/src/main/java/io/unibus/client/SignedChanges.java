@@ -302,7 +302,7 @@ final class SignedChanges implements EpochKeySource, RoomRekeyer {
     }
 
     private ChainState sign(LinkDraft draft) {
-        LinkOutcome outcome = draft.sign(Instant.now(), identity::sign);
+        LinkOutcome outcome = draft.sign(client.routes().settledClock().instant(), identity::sign);
         if (outcome instanceof LinkOutcome.Accepted accepted) {
             return accepted.state();
         }

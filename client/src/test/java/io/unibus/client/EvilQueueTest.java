@@ -110,7 +110,10 @@ final class EvilQueueTest {
 
     private void upload(LedgerSnapshot cut, SimulatedPeer claimed) {
         byte[] sealed = CheckpointCodec.seal(cut.state(), carolAs(claimed), world.time.instant(), firstChain);
-        new HttpQueueStorage(world.node.http(claimed.endpoint(), claimed.network), room.id(), claimed.process())
+        new HttpQueueStorage(
+                        world.node.http(claimed.endpoint(), claimed.network, claimed.process()),
+                        room.id(),
+                        claimed.process())
                 .store(cut.manifest(), sealed);
     }
 

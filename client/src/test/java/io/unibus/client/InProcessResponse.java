@@ -7,6 +7,9 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,14 @@ record InProcessResponse(HttpRequest request, int statusCode, HttpHeaders header
         more.forEach((name, value) -> fields.put(name, List.of(value.toString())));
         return new InProcessResponse(
                 request, answer.status(), HttpHeaders.of(fields, (name, value) -> true), answer.body());
+    }
+
+    /** Returns an answer with the time of its node. */
+    static InProcessResponse dated(HttpResponse<byte[]> answer, Instant time) {
+        Map<String, List<String>> fields = new HashMap<>(answer.headers().map());
+        fields.put("Date", List.of(DateTimeFormatter.RFC_1123_DATE_TIME.format(time.atOffset(ZoneOffset.UTC))));
+        return new InProcessResponse(
+                answer.request(), answer.statusCode(), HttpHeaders.of(fields, (name, value) -> true), answer.body());
     }
 
     /** Returns the body of a request, which an array publishes on the calling thread. */

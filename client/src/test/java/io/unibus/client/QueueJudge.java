@@ -66,6 +66,8 @@ final class QueueJudge implements QueueReplay.Observer {
     @Override
     public void counted(StoredFrame frame, QueueBatch batch, QueueLedger.FrameEffect effect) {
         heard.put(batch.writer(), frame.storedAt());
+        long ahead = batch.time() - frame.storedAt().toEpochMilli(); // an outage delays a batch
+        check(ahead < 60_000 && ahead > -600_000, "a batch has the time of a wrong clock");
         for (int i = 0; i < batch.records().size(); i++) {
             QueueRecord record = batch.records().get(i);
             RecordVerdict verdict = effect.verdicts().get(i);

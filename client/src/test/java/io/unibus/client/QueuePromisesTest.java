@@ -157,7 +157,6 @@ final class QueuePromisesTest {
         alice.network.requestFailure = 1;
         assertThatThrownBy(() -> scene.submit(JOB)).isInstanceOf(OutcomeUnknownException.class);
         scene.isolate(alice);
-        bob.process().setClockError(MAX_AGE); // so that he sweeps each frame soon
         for (int cut = 0; cut < 17; cut++) {
             scene.jobs(bob).unschedule("none");
             scene.trim();
@@ -376,6 +375,7 @@ final class QueuePromisesTest {
     void rateLimitOfAWorkerWithAWrongClockDoesNotStopOthers() {
         ServiceOffer offer = ServiceOffer.named("work").rateLimit(1, MOMENT);
         bob.process().setClockError(Duration.ofDays(1));
+        world.node.clockError = Duration.ofDays(1);
         scene.jobs(bob).work(offer, job -> {});
         scene.submit(JOB).await(MOMENT);
         bob.kill();

@@ -84,10 +84,7 @@ final class QueueScenario implements SeededScenario {
             faults.put("bad network", this::disturb);
             faults.put("lag", this::lag);
             faults.put("removal", peer -> remove(world.carol));
-            faults.put(
-                    "wrong clock",
-                    peer -> peer.process()
-                            .setClockError(time.upTo(Duration.ofMinutes(6)).minusMinutes(3)));
+            faults.put("wrong clock", this::jump);
         }
         if (restores) {
             faults.put("restore", peer -> restoreLater());
@@ -169,6 +166,13 @@ final class QueueScenario implements SeededScenario {
         frozen.add(peer.process());
         peer.process().pause();
         time.after(time.upTo(LONGEST_FAULT), peer.process()::resume);
+    }
+
+    private void jump(SimulatedPeer peer) {
+        SimulatedProcess process = peer.process();
+        Duration most = time.oneOf(List.of(Duration.ofMinutes(1), Duration.ofDays(1), Duration.ofDays(400)));
+        process.setClockError(time.upTo(most.multipliedBy(2)).minus(most));
+        time.after(time.upTo(LONGEST_FAULT.multipliedBy(2)), () -> process.setClockError(Duration.ZERO));
     }
 
     private void isolate(SimulatedPeer peer) {

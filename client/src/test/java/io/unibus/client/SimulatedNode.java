@@ -7,6 +7,7 @@ import io.unibus.client.FakeRoutes.Request;
 import io.unibus.client.internal.http.ClusterHttp;
 import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.client.internal.http.StoredFrame;
+import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.BusNodes;
 import io.unibus.protocol.Endpoint;
@@ -51,6 +52,9 @@ final class SimulatedNode {
     /** Receives the length of each page of a history before it is sent. */
     IntConsumer onPage = length -> {};
 
+    /** The error of the time in its answers. */
+    Duration clockError = Duration.ZERO;
+
     SimulatedNode(SimulatedTime time) {
         this.time = time;
         this.bus = new SimulatedBus(time, rooms.values());
@@ -92,13 +96,17 @@ final class SimulatedNode {
     }
 
     /** Returns a client of this node's routes whose requests cross a network. */
-    ControlPlaneClient client(Endpoint caller, SimulatedNetwork network) {
-        return new ControlPlaneClient(http(caller, network), caller);
+    ControlPlaneClient client(Endpoint caller, SimulatedNetwork network, SimulatedProcess process) {
+        return new ControlPlaneClient(http(caller, network, process), caller);
     }
 
-    ClusterHttp http(Endpoint caller, SimulatedNetwork network) {
-        NodeHttp.Transport transport = request -> exchange(request, caller, network);
-        return new ClusterHttp(URL, url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), transport));
+    ClusterHttp http(Endpoint caller, SimulatedNetwork network, SimulatedProcess process) {
+        NodeHttp.Transport transport = request -> InProcessResponse.dated(
+                exchange(request, caller, network), time.instant().plus(clockError));
+        return new ClusterHttp(
+                URL,
+                url -> new NodeHttp(url, Optional.empty(), Duration.ofHours(1), transport),
+                new CheckedClock(process, process::nanoTime));
     }
 
     private HttpResponse<byte[]> exchange(HttpRequest sent, Endpoint caller, SimulatedNetwork network)

@@ -138,7 +138,7 @@ final class SimulatedPeer {
 
     /** Returns the operations on rooms, as a command with the same state directory has them. */
     Rooms rooms() {
-        return new Rooms(node.client(endpoint(), network), identity, state.pins());
+        return new Rooms(node.client(endpoint(), network, process), identity, state.pins());
     }
 
     /** Records that a room was joined, so that the next run opens it. */
@@ -179,7 +179,7 @@ final class SimulatedPeer {
         UnibusClient started = (rekeysManually ? builder.manualRekeys() : builder)
                 .connect(
                         identity,
-                        node.client(endpoint(), network),
+                        node.client(endpoint(), network, process),
                         node.bus().connector(endpoint(), network, process, this::publishes),
                         state,
                         process);

@@ -17,6 +17,7 @@ final class SimulatedProcess implements ClientRuntime {
     private final Runnable onFatal;
     private Duration clockError = Duration.ZERO;
     private long busyUntil;
+    private long sleptNanos;
     private long pausedAt;
     private long pausedNanos;
     private boolean isPaused;
@@ -43,6 +44,14 @@ final class SimulatedProcess implements ClientRuntime {
     /** Returns the time of a monotonic clock that stands still during pauses. Call it while the process runs. */
     long runningNanos() {
         return time.nanos() - pausedNanos;
+    }
+
+    /** Lets time pass as on a host that sleeps, whose monotonic clock stands still. */
+    void sleep(Duration duration) {
+        pause();
+        time.pass(duration);
+        sleptNanos += duration.toNanos();
+        resume();
     }
 
     boolean isRunning() {
@@ -74,7 +83,7 @@ final class SimulatedProcess implements ClientRuntime {
 
     @Override
     public long nanoTime() {
-        return time.nanos();
+        return time.nanos() - sleptNanos;
     }
 
     @Override

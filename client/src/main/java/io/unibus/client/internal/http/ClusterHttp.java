@@ -1,8 +1,10 @@
 package io.unibus.client.internal.http;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.ClientException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
+import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientFailures;
 import java.net.URI;
 import java.net.http.HttpResponse;
@@ -22,16 +24,28 @@ public final class ClusterHttp {
 
     private final Function<URI, NodeHttp> connector;
     private final boolean requiresTls;
+    private final CheckedClock clock;
     /** The nodes in the order in which they are tried. */
+    @GuardedBy("this")
     private List<NodeHttp> nodes;
 
     /** True while there are several nodes, none of which is known to answer. */
+    @GuardedBy("this")
     private boolean isUndecided;
 
     public ClusterHttp(URI first, Function<URI, NodeHttp> connector) {
-        this.connector = connector;
-        this.nodes = List.of(connector.apply(first));
+        this(first, connector, CheckedClock.ofSystem());
+    }
+
+    public ClusterHttp(URI first, Function<URI, NodeHttp> connector, CheckedClock clock) {
+        this.clock = clock;
+        this.connector = connector.andThen(node -> node.using(clock));
+        this.nodes = List.of(this.connector.apply(first));
         this.requiresTls = isTls(first);
+    }
+
+    public CheckedClock clock() {
+        return clock;
     }
 
     private static boolean isTls(URI url) {

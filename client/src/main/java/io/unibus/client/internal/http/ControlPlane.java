@@ -1,5 +1,6 @@
 package io.unibus.client.internal.http;
 
+import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
@@ -15,6 +16,17 @@ import java.util.Set;
 /** The routes of the nodes that a connected client reads. Each call waits for its answer. Thread-safe. */
 public interface ControlPlane {
     List<BusNode> nodes();
+
+    /** Returns the clock that signs the requests, and that their answers check. */
+    CheckedClock clock();
+
+    /** Returns {@link #clock}, after a request if it has jumped since the last one. */
+    default CheckedClock settledClock() {
+        if (!clock().isSettled()) {
+            var unused = nodes();
+        }
+        return clock();
+    }
 
     /** Adds nodes of the same cluster, which are tried when the first one does not answer or cannot decide. */
     void addNodes(List<URI> urls);

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,13 @@ final class HttpFailures {
     /** Returns whether a connection has ended before it had a TLS session, so that nothing was sent. */
     static boolean isWithoutSession(IOException failure) {
         return failure instanceof SSLHandshakeException && NO_SESSION.equals(failure.getMessage());
+    }
+
+    /** Returns whether a certificate has expired, or is not valid yet. */
+    static boolean isOutOfDate(@Nullable Throwable cause) {
+        return cause instanceof CertificateExpiredException
+                || cause instanceof CertificateNotYetValidException
+                || (cause != null && isOutOfDate(cause.getCause()));
     }
 
     static String reason(@Nullable Throwable cause) {

@@ -5,6 +5,7 @@ import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.UntrustedNodeException;
+import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ElasticPool;
 import io.unibus.protocol.ApiLevel;
 import io.unibus.protocol.Headers;
@@ -20,6 +21,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -33,7 +37,7 @@ import javax.net.ssl.SSLParameters;
 
 /**
  * Sends requests to one node over HTTP/1.1, each with limits of time and answer size. Follows no redirects and repeats
- * nothing that was sent. Thread-safe.
+ * nothing that may have been carried out. Thread-safe.
  */
 public final class NodeHttp {
     private static final int EXCHANGE_THREADS = 3;
@@ -49,6 +53,7 @@ public final class NodeHttp {
     private final Optional<RequestSigner> caller;
     private final Duration requestTimeout;
     private final Transport transport;
+    private final CheckedClock clock;
     private final AtomicBoolean isFirst = new AtomicBoolean(true);
 
     /** Carries a request to a node and its whole answer back. Tests replace it to do without sockets. */
@@ -70,10 +75,21 @@ public final class NodeHttp {
     }
 
     public NodeHttp(URI url, Optional<RequestSigner> caller, Duration requestTimeout, Transport transport) {
+        this(url, caller, requestTimeout, transport, CheckedClock.ofSystem());
+    }
+
+    private NodeHttp(
+            URI url, Optional<RequestSigner> caller, Duration requestTimeout, Transport transport, CheckedClock clock) {
         this.url = requireHttp(url);
         this.caller = caller;
         this.requestTimeout = requestTimeout;
         this.transport = transport;
+        this.clock = clock;
+    }
+
+    /** Returns a client of the same node that signs by a clock, and tells it the time of each answer. */
+    NodeHttp using(CheckedClock shared) {
+        return new NodeHttp(url, caller.map(signer -> signer.using(shared)), requestTimeout, transport, shared);
     }
 
     private static Transport overNetwork(
@@ -204,7 +220,23 @@ public final class NodeHttp {
                 || (e.status() > 500 && e.hasCode("http-" + e.status()));
     }
 
+    /** Signs a request again if its refusal has confirmed a jump of the clock, as after the host's sleep. */
     private HttpResponse<byte[]> exchange(String method, String path, byte[] body, String mediaType) {
+        Duration clockError = clock.hostError();
+        try {
+            return exchange(method, path, body, mediaType, clockError);
+        } catch (ProblemException e) {
+            if (e.hasCode("signature-outdated")
+                    && !clockError.isZero()
+                    && clock.hostError().isZero()) {
+                return exchange(method, path, body, mediaType, Duration.ZERO);
+            }
+            throw e;
+        }
+    }
+
+    private HttpResponse<byte[]> exchange(
+            String method, String path, byte[] body, String mediaType, Duration clockError) {
         URI uri = URI.create(url + path);
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
                 .timeout(requestTimeout.plusSeconds(body.length / UPLOAD_BYTES_PER_SECOND))
@@ -216,11 +248,22 @@ public final class NodeHttp {
         }
         caller.ifPresent(signer -> signer.sign(request, method, uri, body));
         HttpResponse<byte[]> response = await(method, path, request.build());
+        clock.answered(clockError, timeOf(response));
         if (response.statusCode() / 100 == 2) {
             return response;
         }
         String contentType = response.headers().firstValue("Content-Type").orElse("");
         throw ProblemException.ofResponse(response.statusCode(), contentType, response.body());
+    }
+
+    private static Optional<Instant> timeOf(HttpResponse<?> response) {
+        try {
+            return response.headers()
+                    .firstValue("Date")
+                    .map(date -> DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from));
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
     }
 
     /**
@@ -264,6 +307,12 @@ public final class NodeHttp {
     }
 
     private ClientException failed(String method, String path, IOException cause) {
+        if (clock.wasConfirmed() && HttpFailures.isOutOfDate(cause)) { // a running client outlasts a wrong clock
+            return new UnreachableException(
+                    "the certificate of " + url + " is not valid at the time of this host ("
+                            + HttpFailures.reason(cause) + "): set the clock, or renew the certificate",
+                    cause);
+        }
         if (cause instanceof SSLException failure && url.getScheme().equalsIgnoreCase("https")) {
             Optional<UntrustedNodeException> untrusted = UntrustedNodeException.of(url, failure);
             if (untrusted.isPresent()) {

@@ -30,6 +30,10 @@ public final class RequestSigner {
         this.random = random;
     }
 
+    RequestSigner using(InstantSource other) {
+        return new RequestSigner(caller, other, random);
+    }
+
     /** Adds the header fields that name and authenticate the caller. */
     public void sign(HttpRequest.Builder request, String method, URI uri, byte[] body) {
         boolean withBody = body.length > 0;

@@ -64,7 +64,9 @@ public final class InvitationDesk implements InvitationStrings {
                         .map(Member::endpoint)
                         .toList())
                 .orElse(List.of());
-        InvitationToken token = InvitationToken.generate(address, destination, now().plus(request.lifetime()));
+        Duration clockError = parts.control().settledClock().hostError();
+        InvitationToken token = InvitationToken.generate(
+                address, destination, now().minus(clockError).plus(request.lifetime()));
         InvitationString string = InvitationString.parse(token.text());
         InvitationTerms terms = register(token, request);
         if (destination.isPresent()) {

@@ -50,7 +50,10 @@ final class JoinerAdmission {
     List<Endpoint> admitAll() {
         List<Endpoint> admitted = new ArrayList<>();
         forEach(ledger.all(), record -> {
-            if (record.terms().expiresAt().plus(KEPT).isBefore(now())) {
+            if (record.terms()
+                    .expiresAt()
+                    .plus(KEPT)
+                    .isBefore(now().minus(parts.control().clock().hostError()))) {
                 ledger.remove(record.id());
             } else {
                 admitted.addAll(serve(record));

@@ -10,6 +10,7 @@ import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.time.Duration;
 import java.util.List;
@@ -23,6 +24,11 @@ final class QueueUpkeep implements LedgerObserver {
     /** The least time between two cuts that only free files. */
     private static final long FILE_SWEEP_MILLIS = 60_000;
 
+    private static final long CLOCK_INTERVAL = Duration.ofSeconds(1).toNanos();
+
+    /** The number of questions for the time after which a warning is logged. */
+    private static final int PATIENCE = 10;
+
     private final QueueLog log;
     private final LiveLedger live;
     private final CheckpointKeeper keeper;
@@ -30,6 +36,12 @@ final class QueueUpkeep implements LedgerObserver {
 
     @GuardedBy("live")
     private long checkAt = INTERVAL;
+
+    @GuardedBy("live")
+    private long askAt;
+
+    @GuardedBy("live")
+    private int questions;
 
     /** The time at which the first frame after the last cut was stored. The node drops old frames only up to a cut. */
     @GuardedBy("live")
@@ -58,7 +70,11 @@ final class QueueUpkeep implements LedgerObserver {
         synchronized (live) {
             uncutSince = effect.cut().isPresent()
                     ? Long.MAX_VALUE
-                    : Math.min(uncutSince, frame.storedAt().toEpochMilli());
+                    : Math.min(
+                            uncutSince,
+                            Math.min(
+                                    frame.storedAt().toEpochMilli(),
+                                    log.host().runtime().millis()));
         }
     }
 
@@ -77,6 +93,7 @@ final class QueueUpkeep implements LedgerObserver {
                     && isInUse.getAsBoolean()) {
                 log.writer().renew();
             }
+            settleClock();
             while (live.clock().isDue(checkAt)) {
                 checkAt = live.clock().now() + INTERVAL;
                 if (isInUse.getAsBoolean()) {
@@ -90,10 +107,29 @@ final class QueueUpkeep implements LedgerObserver {
         }
     }
 
+    /** Asks a node until an answer has settled the clock. The alarm then lets takes and ticks go on. */
+    @GuardedBy("live")
+    private void settleClock() {
+        if (log.host().knowsTime() || !isInUse.getAsBoolean()) {
+            questions = 0;
+            return;
+        }
+        while (live.clock().isDue(askAt)) {
+            askAt = live.clock().now() + CLOCK_INTERVAL;
+            log.reader().probeEnd();
+            if (++questions == PATIENCE) {
+                ClientLog.warn("no node confirms the time of this host, so it starts no job: compare their clocks");
+            }
+        }
+    }
+
     /** Sweeps a tenth of the age late, so that one sweep and its checkpoint serve many jobs. */
     private void sweepIfDue() {
         long now = log.host().runtime().millis();
         long age = log.host().policy().maxAge().toMillis();
+        if (!log.host().knowsTime() || log.host().runtime().clock().recentLeap().toMillis() > age / 10) {
+            return;
+        }
         synchronized (live) {
             boolean isDue = uncutSince < now - age / 4
                     || live.state().oldestEnd().orElse(now) < now - age - age / 10

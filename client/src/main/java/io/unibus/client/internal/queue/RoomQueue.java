@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue;
 import io.unibus.client.ClientException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.ProblemException;
+import io.unibus.client.UnreachableException;
 import io.unibus.client.call.ServiceHandle;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.binary.BinaryId;
@@ -11,6 +12,7 @@ import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.queue.cron.CronLine;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerSchedule;
 import io.unibus.client.internal.queue.ledger.LedgerState;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
 import io.unibus.client.internal.queue.log.CheckpointKeeper;
@@ -25,6 +27,7 @@ import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.log.QueueReader;
 import io.unibus.client.internal.queue.log.QueueWriter;
+import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.queue.record.QueueRecord;
@@ -58,6 +61,9 @@ import java.util.stream.Collectors;
 /** The jobs of a queue. It begins with their first use. Thread-safe; closed by its room. */
 public final class RoomQueue implements JobEngine {
     private static final Pattern ID_FORM = Pattern.compile("[0-9a-f]{6,32}");
+
+    /** A full queue would apply the removal of a schedule, and then refuse the new one. */
+    private static final double MAX_FULLNESS_TO_REPLACE = 0.75;
 
     private final QueueLog log;
     private final LiveLedger live;
@@ -143,14 +149,14 @@ public final class RoomQueue implements JobEngine {
     @Override
     public JobHandle submit(JobRequest request) {
         QueueRecord.Submit record = recordOf(request);
-        return handleOf(request, write(record, record.content()));
+        return handleOf(request, write(PendingWrite.of(record), record.content()));
     }
 
-    /** Writes a record, and deletes the file of its content if that is certainly not needed. */
-    private PendingWrite.Effect write(QueueRecord record, QueueContent content) {
-        PendingWrite write = PendingWrite.of(record);
+    /** Writes records, and deletes the file of the last one's content if that is certainly not needed. */
+    private PendingWrite.Effect write(PendingWrite write, QueueContent content) {
         awaitStart();
-        PendingWrite.Effect effect = log.writer().writeAndAwait(write).get(0);
+        List<PendingWrite.Effect> effects = log.writer().writeAndAwait(write);
+        PendingWrite.Effect effect = effects.get(effects.size() - 1);
         if (effect.verdict().kind() != RecordVerdict.Kind.APPLIED) {
             log.files().discard(content);
         }
@@ -159,8 +165,20 @@ public final class RoomQueue implements JobEngine {
 
     /** Returns the record of a job, after it has uploaded a large content. */
     private QueueRecord.Submit recordOf(JobRequest request) {
+        requireTime();
         QueueContent content = log.files().store(request.content(), BoundedWaits.TIMEOUT);
         return JobRequests.toRecord(request, content, log.host().runtime().instant());
+    }
+
+    private void requireTime() {
+        if (!log.host().knowsTime()) {
+            log.reader().awaitEnd();
+            if (!log.host().knowsTime()) {
+                throw new UnreachableException(
+                        "nothing was written to queue " + log.host().epochs().room()
+                                + ", since the clocks of this host and of the node differ by more than 5 minutes: set them");
+            }
+        }
     }
 
     private static boolean isSmall(JobRequest request) {
@@ -321,6 +339,7 @@ public final class RoomQueue implements JobEngine {
             throw new MalformedException(
                     "schedule", "its jobs cannot have a delay or a time, since the cron line sets their times");
         }
+        requireTime();
         Instant now = log.host().runtime().instant();
         Instant first = CronLine.parse(QueueLimits.requireName("cron", cron), zone.getId())
                 .after(now)
@@ -328,10 +347,27 @@ public final class RoomQueue implements JobEngine {
         QueueContent content = log.files().store(request.content(), BoundedWaits.TIMEOUT);
         QueueRecord.Schedule record = new QueueRecord.Schedule(
                 name, cron, zone.getId(), JobRequests.toRecord(request.at(first), content, now));
-        boolean unused = QueueRefusals.isApplied(log, write(record, content).verdict());
+        boolean unused =
+                QueueRefusals.isApplied(log, write(replacing(record), content).verdict());
         return atEnd(state -> Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))
                 .orElseThrow(() ->
                         new OutcomeUnknownException("the schedule was stored, and a member has removed it at once"));
+    }
+
+    /** Removes the stored schedule first if a wrong clock has put off its next tick, which the ledger would keep. */
+    private PendingWrite replacing(QueueRecord.Schedule record) {
+        PendingWrite alone = PendingWrite.of(record);
+        awaitStart();
+        synchronized (live) {
+            LedgerSchedule old = live.state().schedules().get(record.name());
+            if (old == null
+                    || live.state().space().fullness() > MAX_FULLNESS_TO_REPLACE
+                    || !ScheduleTicker.isPutOff(old, log.host().runtime().instant())) {
+                return alone;
+            }
+        }
+        PendingWrite both = PendingWrite.of(new QueueRecord.Unschedule(record.name()));
+        return both.offer(record, QueueBatch.MAX_RECORD_BYTES) ? both : alone;
     }
 
     @Override

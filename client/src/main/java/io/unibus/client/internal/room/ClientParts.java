@@ -6,6 +6,7 @@ import io.unibus.client.internal.bus.BusSession;
 import io.unibus.client.internal.chain.MemberKeeper;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.ControlPlane;
+import io.unibus.client.internal.runtime.CheckedRuntime;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.send.FrameSender;
 import io.unibus.client.internal.send.SentIds;
@@ -30,4 +31,8 @@ record ClientParts(
         MemberKeeper.Parts members,
         long outboxBytes,
         OverflowPolicy overflow,
-        Consumer<Throwable> onFatal) {}
+        Consumer<Throwable> onFatal) {
+    CheckedRuntime checkedRuntime() {
+        return new CheckedRuntime(runtime, control.clock());
+    }
+}

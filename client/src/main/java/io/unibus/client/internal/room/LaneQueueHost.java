@@ -10,7 +10,7 @@ import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.queue.log.HeldFiles;
 import io.unibus.client.internal.queue.log.QueueHost;
 import io.unibus.client.internal.receive.LaneReports;
-import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.CheckedRuntime;
 import io.unibus.protocol.frame.FrameMessage;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -24,6 +24,7 @@ final class LaneQueueHost implements QueueHost {
     private final Supplier<RoomCalls> calls;
     private final Consumer<Throwable> onFailure;
     private final HeldFiles files;
+    private final CheckedRuntime runtime;
     private final HistoryPages pages;
     private final QueueStorage storage;
 
@@ -38,6 +39,7 @@ final class LaneQueueHost implements QueueHost {
         this.lane = lane;
         this.client = client;
         this.files = files;
+        this.runtime = client.checkedRuntime();
         this.calls = calls;
         this.onFailure = onFailure;
         this.pages = new HistoryPages(client.control()::history, epochs.room());
@@ -45,8 +47,8 @@ final class LaneQueueHost implements QueueHost {
     }
 
     @Override
-    public ClientRuntime runtime() {
-        return client.runtime();
+    public CheckedRuntime runtime() {
+        return runtime;
     }
 
     @Override

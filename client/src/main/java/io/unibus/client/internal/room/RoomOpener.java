@@ -133,7 +133,10 @@ final class RoomOpener {
     /** Fetches the key of a room, and returns the room, which does not listen yet. */
     JoinedRoom open(VerifiedRoom verified) {
         RoomId id = verified.room().roomId();
-        ClientRuntime runtime = client.runtime();
+        boolean isQueue = verified.chain()
+                .filter(chain -> chain.state().policy().isQueue())
+                .isPresent();
+        ClientRuntime runtime = isQueue ? client.checkedRuntime() : client.runtime();
         HeadSightings sightings = new HeadSightings();
         Optional<ReplayGuard> guard = verified.chain().map(chain -> guardOf(chain.state()));
         Optional<RoomEpochs> epochs = verified.chain()

@@ -5,6 +5,7 @@ import io.unibus.client.internal.http.ControlPlane;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HttpFileStorage;
 import io.unibus.client.internal.http.QueueStorage;
+import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.protocol.BusNode;
 import io.unibus.protocol.Endpoint;
@@ -44,6 +45,11 @@ public final class ScriptedNodes implements ControlPlane, BusLink.Connector {
     public Runnable onListing = () -> {};
 
     public Consumer<RecordingLink> onLogin = link -> {};
+
+    @Override
+    public CheckedClock clock() {
+        return CheckedClock.ofSystem();
+    }
 
     public RecordingLink link() {
         return links.get(links.size() - 1);

@@ -7,6 +7,7 @@ import io.unibus.client.internal.codec.EncryptedRoomCodec;
 import io.unibus.client.internal.http.HistoryPages;
 import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.receive.LaneReports;
+import io.unibus.client.internal.runtime.CheckedRuntime;
 import io.unibus.client.internal.runtime.ClientFailures;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** The room around a queue. Thread-safe. */
 public interface QueueHost {
-    ClientRuntime runtime();
+    CheckedRuntime runtime();
 
     RoomEpochs epochs();
 
@@ -42,6 +43,11 @@ public interface QueueHost {
 
     /** Ends the room after a failure. */
     void failed(Throwable failure);
+
+    /** Returns whether the time is certain enough to add, start or drop jobs by it. */
+    default boolean knowsTime() {
+        return runtime().clock().isSettled();
+    }
 
     default HistoryPolicy policy() {
         return epochs().sealingState().policy().history().orElseThrow();

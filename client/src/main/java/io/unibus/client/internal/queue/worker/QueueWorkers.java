@@ -198,7 +198,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     public List<QueueRecord.Take> takes() {
         List<QueueRecord.Take> takes = new ArrayList<>();
         synchronized (live) {
-            if (!isLeaving && live.isListening()) {
+            if (!isLeaving && live.isListening() && log.host().knowsTime()) {
                 services.values().forEach(service -> takeFor(service).ifPresent(takes::add));
             }
         }

@@ -26,6 +26,11 @@ public final class ScheduleTicker implements LedgerObserver {
     /** The time after which a tick without effect is written again, as when the queue is full. */
     private static final long RETRY_DELAY = Duration.ofSeconds(10).toNanos();
 
+    /** The most that two clocks differ which a node accepts. */
+    private static final Duration CLOCK_SPREAD = Duration.ofMinutes(1);
+
+    private static final long CHECK_INTERVAL = Duration.ofMinutes(10).toNanos();
+
     private record WrittenTick(Optional<PendingWrite> write, long retryAt) {}
 
     private final QueueLog log;
@@ -34,6 +39,9 @@ public final class ScheduleTicker implements LedgerObserver {
 
     @GuardedBy("live")
     private final Map<LedgerSchedule, WrittenTick> written = new HashMap<>();
+
+    @GuardedBy("live")
+    private long checkAt;
 
     public ScheduleTicker(QueueLog log, QueueWorkers workers) {
         this.log = log;
@@ -44,7 +52,7 @@ public final class ScheduleTicker implements LedgerObserver {
     @Override
     public void review() {
         synchronized (live) {
-            if (!live.isListening() || !workers.hasServices()) {
+            if (!live.isListening() || !workers.hasServices() || !log.host().knowsTime()) {
                 return;
             }
             Map<String, LedgerSchedule> schedules = live.state().schedules();
@@ -55,6 +63,10 @@ public final class ScheduleTicker implements LedgerObserver {
                         && isUnwritten(schedule)) {
                     written.put(schedule, write(schedule));
                 }
+            }
+            if (live.clock().now() >= checkAt) {
+                checkAt = live.clock().now() + CHECK_INTERVAL;
+                schedules.values().forEach(this::warnIfPutOff);
             }
         }
     }
@@ -89,5 +101,26 @@ public final class ScheduleTicker implements LedgerObserver {
                 .after(Instant.ofEpochMilli(from))
                 .map(Instant::toEpochMilli)
                 .orElse(BinaryInput.LAST_TIME);
+    }
+
+    private void warnIfPutOff(LedgerSchedule schedule) {
+        if (workers.worksOn(schedule.source())
+                && isPutOff(schedule, log.host().runtime().instant())) {
+            ClientLog.warn(
+                    "a wrong clock has put off a schedule of {0} until {1}: store the schedule again",
+                    schedule.source().terms().service(), Instant.ofEpochMilli(schedule.next()));
+        }
+    }
+
+    /** Returns whether a schedule would skip ticks of its line, because a clock that was ahead has chosen its next one. */
+    public static boolean isPutOff(LedgerSchedule schedule, Instant now) {
+        try {
+            return CronLine.parse(schedule.cron(), schedule.zone())
+                    .after(now.plus(CLOCK_SPREAD))
+                    .filter(tick -> tick.toEpochMilli() < schedule.next())
+                    .isPresent();
+        } catch (MalformedException e) {
+            return false;
+        }
     }
 }
