@@ -38,6 +38,13 @@ test('files pass as paths and as streams', () =>
     await assert.rejects(buffer(theirs.files.read('../copy')), { code: 'file-not-found' });
   }));
 
+test('a worker that may drop old results keeps them while there is space', async () => {
+  const [mine, theirs] = await sharedRoom('files.drop', { queue: true });
+  await using _ = await theirs.work('zeros', () => new Uint8Array(1 << 20), { dropOldResults: true });
+  for (const body of ['first', 'second']) await (await mine.submit('zeros', body)).result();
+  assert.equal((await mine.files.list({ all: true })).length, 2);
+});
+
 test('jobs and results have any size', () =>
   inDirectory(async (directory) => {
     const [mine, theirs] = await sharedRoom('files.jobs', { queue: true });

@@ -62,7 +62,7 @@ final class FileCommandsIT {
         assertThatThrownBy(() -> scene.alice.files().put(dying)).hasMessage("killed");
         String id = scene.alice.files().listAll().get(0).id();
 
-        assertThat(scene.run("alice", "file list team").out()).contains(id, "(unfinished)");
+        assertThat(scene.run("alice", "file list team").out()).contains(id, "Alice", "(unfinished)");
         assertThat(scene.run("bob", "file list team").out()).doesNotContain(id);
         scene.alice.files().delete(id);
         assertThat(scene.alice.files().listAll()).isEmpty();

@@ -86,6 +86,10 @@ final class FileSeals implements AutoCloseable {
 
     /** Returns what the node states of a file whose descriptor is missing or does not open. */
     StoredFile outline(FileStatus status) {
+        boolean unused = frames.members()
+                .learn(
+                        room.epochs().sealingState().head().number(),
+                        room.runtime().nanoTime());
         return new StoredFile(
                 status.id().hex(),
                 status.isComplete() && status.reservation().isHeld() ? JOB_NAME : "",

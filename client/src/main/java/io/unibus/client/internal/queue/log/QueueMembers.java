@@ -37,7 +37,7 @@ public final class QueueMembers implements QueueLedger.MemberRoles {
      *
      * @param arrivedAt when the frame came that names it, by the monotonic clock
      */
-    boolean learn(long link, long arrivedAt) {
+    public boolean learn(long link, long arrivedAt) {
         if (!epochs.fetchLink(link, arrivedAt)) {
             return false;
         }

@@ -11,6 +11,7 @@ import io.unibus.client.internal.queue.log.PendingWrite;
 import io.unibus.client.internal.queue.log.QueueLog;
 import io.unibus.client.internal.queue.record.QueueRecord;
 import io.unibus.client.internal.runtime.ClientLog;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
  * space, one is <em>parked</em>: it is cancelled, and its job stays held until the value is stored. Thread-safe.
  */
 final class StepSpace {
-    /** About what a frame adds to the charge of a step, and more than the weight of any step. */
+    /** More than a frame adds to the charge of a step, and than the weight of any step. */
     private static final int OVERHEAD = 1_024;
 
     /** The limits of the waiting values, beyond which parking gives a value up. */
@@ -57,13 +58,15 @@ final class StepSpace {
         boolean isSent;
         boolean isWaiting;
 
-        /** Above 0 once the ledger has refused the step. */
+        /** The earliest time for another write, after the ledger has refused one. */
         long retryAt;
 
         Pending(QueueAttempt attempt, QueueRecord.Step step, long since) {
             this.attempt = attempt;
             this.step = step;
-            this.charge = step.value().bytes().length + OVERHEAD;
+            this.charge = step.value().bytes().length
+                    + (step.name() + step.value().type().value()).getBytes(StandardCharsets.UTF_8).length
+                    + OVERHEAD;
             this.since = since;
         }
     }
@@ -219,7 +222,7 @@ final class StepSpace {
     private boolean settle(Pending one, int share) {
         boolean fits = fits(one, share);
         boolean isAlone = live.state().jobs().size() == 1 && sentCharge == 0;
-        if ((isAlone && (!fits || one.retryAt > 0)) || chargeOf(jobOf(one)) + one.charge > budget) {
+        if ((isAlone && !fits) || chargeOf(jobOf(one)) + one.charge > budget) {
             remove(one)
                     .completeExceptionally(one.attempt.space.refuse(
                             "queue-full",
