@@ -5,7 +5,6 @@ import io.unibus.client.call.CallPart;
 import io.unibus.client.file.FileUpload;
 import io.unibus.client.file.RoomFiles;
 import io.unibus.client.file.StoredFile;
-import io.unibus.client.internal.text.TypedPath;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
@@ -19,6 +18,7 @@ import io.unibus.protocol.frame.MessageType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -106,8 +106,10 @@ final class FileOperations {
         if (path.isPresent() && !request.session().outlet().mayNamePaths()) {
             throw GatewayException.invalidParams("only the program that has started the gateway may name a path");
         }
-        if (path.filter(TypedPath::isMissingDirectory).isPresent()) {
-            throw new UncheckedIOException(new IOException(TypedPath.explainSlash(path.get())));
+        if (path.filter(text -> text.endsWith("/") && !Files.isDirectory(Path.of(text)))
+                .isPresent()) {
+            throw new UncheckedIOException(new IOException(
+                    path.get() + " ends in a slash, but there is no such directory: create it, or name a file"));
         }
         return path.map(Path::of);
     }

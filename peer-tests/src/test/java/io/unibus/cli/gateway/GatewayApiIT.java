@@ -205,6 +205,7 @@ final class GatewayApiIT {
         alice.ask("files.get", file);
         alice.ask("files.get", ROOM + ",'name':'large'" + path);
         alice.item(alice.open("files.read", file));
+        alice.ask("files.list", ROOM);
         alice.ask("files.list", ROOM + ",'all':true");
         alice.ask("files.delete", file);
 

@@ -78,7 +78,7 @@ final class QueueAttempt {
     @GuardedBy("live")
     private long progressAt;
 
-    /** Whether it was ended from outside, so that it waits for no step. */
+    /** True once it was ended from outside, so that it waits for no step. */
     @GuardedBy("live")
     private boolean isStopped;
 

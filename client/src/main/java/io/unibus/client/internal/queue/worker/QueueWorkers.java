@@ -82,7 +82,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     public QueueWorkers(QueueLog log) {
         this.log = log;
         this.live = log.live();
-        this.steps = new StepSpace(log, this);
+        this.steps = new StepSpace(log, this::slotsFor);
     }
 
     public ServiceHandle add(ServiceOffer offer, JobHandler handler) {
@@ -123,7 +123,7 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
     }
 
     /** Returns the number of jobs like this one that this client runs at once. */
-    int slotsFor(JobSource job) {
+    private int slotsFor(JobSource job) {
         return serviceFor(job).map(service -> service.offer.concurrency()).orElse(0);
     }
 

@@ -3,6 +3,7 @@ package io.unibus.client.internal.queue.worker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.internal.job.LeaseClock;
+import io.unibus.client.internal.queue.ledger.JobSource;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.RecordRef;
 import io.unibus.client.internal.queue.ledger.RecordVerdict;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -73,7 +75,7 @@ final class StepSpace {
 
     private final QueueLog log;
     private final LiveLedger live;
-    private final QueueWorkers workers;
+    private final ToIntFunction<JobSource> slots;
     private final long budget;
 
     @GuardedBy("live")
@@ -95,10 +97,11 @@ final class StepSpace {
     @GuardedBy("live")
     private long warnAt;
 
-    StepSpace(QueueLog log, QueueWorkers workers) {
+    /** @param slots returns how many such jobs this client runs at once; 0 if it would take none */
+    StepSpace(QueueLog log, ToIntFunction<JobSource> slots) {
         this.log = log;
         this.live = log.live();
-        this.workers = workers;
+        this.slots = slots;
         this.budget = log.host().policy().maxBytes();
     }
 
@@ -117,7 +120,7 @@ final class StepSpace {
         return added.isStored;
     }
 
-    /** A step that does not lead also leaves space for some of its own size, which the leader is likely to need. */
+    /** Returns whether a step fits. Unless it leads, it must leave space for some of its size, which the leader is likely to need. */
     @GuardedBy("live")
     private boolean fits(Pending one, int share) {
         long margin = share == StepPrecedence.LEADER ? 0 : Math.min(8L * one.charge, budget / 8);
@@ -196,12 +199,12 @@ final class StepSpace {
     private void reviewService(List<Pending> steps) {
         long now = log.host().runtime().millis();
         StepPrecedence order = StepPrecedence.of(
-                live.state(), jobOf(steps.get(0)), job -> job.due() <= now && workers.worksOn(job.source()));
+                live.state(), jobOf(steps.get(0)), job -> job.due() <= now && slots.applyAsInt(job.source()) > 0);
         List<Pending> waiting = new ArrayList<>();
         for (Pending one : steps) {
             boolean isOverdue = order.leader().due() <= now && live.clock().now() - one.since > PATIENCE;
             int share = isOverdue ? StepPrecedence.LEADER : order.shareOf(jobOf(one));
-            if (!workers.worksOn(one.attempt.job.source())) { // a worker that stops would lose the value
+            if (slots.applyAsInt(one.attempt.job.source()) == 0) { // a worker that stops would lose the value
                 share = Math.max(share, StepPrecedence.LATER_STEP);
             }
             if (!one.isSent && !settle(one, share)) {
@@ -272,7 +275,7 @@ final class StepSpace {
                 last = one;
             }
         }
-        if (last != null && stuck.size() >= workers.slotsFor(due.source())) {
+        if (last != null && stuck.size() >= slots.applyAsInt(due.source())) {
             park(last, mayKeep);
         }
     }
