@@ -163,6 +163,11 @@ class GuidesTest(BusTest):
         self.assertEqual([schedule.zone for schedule in await room.schedules()], ["Europe/Berlin"])
 
     @asynchronous
+    async def test_typed_values(self) -> None:
+        guide = Guide("typed-values.md", room=await self.alice.create_room(queue=True))
+        self.assertEqual(await guide.run("input=Order"), "500")
+
+    @asynchronous
     async def test_steps(self) -> None:
         job = FakeJob("tea")
         result = await job.run(await Guide("job-steps.md", ask_model=str).handler("article"))

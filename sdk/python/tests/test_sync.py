@@ -63,8 +63,8 @@ class TwinsTest(Test):
     def test_mistakes_are_named(self) -> None:
         with self.assertRaisesRegex(TypeError, "async def"):
             unibus.in_thread(unibus.IncomingCall.read)  # type: ignore[arg-type]
-        with self.assertRaisesRegex(TypeError, "json_content"):
-            FakeCall().run_sync(lambda call: {"a": 1})  # type: ignore[arg-type, return-value]
+        with self.assertRaisesRegex(TypeError, "JSON has no set"):
+            FakeCall().run_sync(lambda call: {1})
         with self.assertRaisesRegex(RuntimeError, "SystemExit"):
             FakeCall().run_sync(lambda call: sys.exit())
         with self.assertRaisesRegex(RuntimeError, "StopIteration"):

@@ -1,17 +1,35 @@
 import { Buffer } from 'node:buffer';
+import { setImmediate } from 'node:timers';
+import { inspect } from 'node:util';
 import { type Contents, withChunks } from './contents.js';
-import { CallError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
+import { CallError, GatewayError, JobSleep, PermanentError, RetryAfterError, UnibusError } from './errors.js';
 import { absolute, withCopies } from './files.js';
 import type { Gateway, Lane } from './gateway.js';
 import type { Around, Operation } from './hook.js';
 import { Inbox } from './inbox.js';
 import type { WithJson } from './json.js';
+import { StepRun } from './run.js';
 import { type JobSteps, type StepStore, stepsOf } from './steps.js';
 import type { Body, Content, Instance, JobBody, LargeContent } from './types.js';
+import { replyOf, resultOf } from './values.js';
+import { ignore } from './waiting.js';
 import { decode, encode, encodeBody, type Fields, isObject } from './wire.js';
 
 /** Any member can call, so what is read whole has a limit. */
 const WHOLE_BYTES = 16 * 1024 * 1024;
+const INVALID_VALUE = 'invalid-value';
+const DETAIL_LENGTH = 1000;
+const DETAIL_FRAMES = 6;
+
+/** A test's fake timers must not hold up handlers. */
+const inNextTurn = setImmediate;
+let lastStart: Promise<unknown> = Promise.resolve();
+
+/** Gives each job its own turn of the event loop. Before it, the last handler's result goes out, and cancellations come in. */
+function ownTurn(): Promise<unknown> {
+  lastStart = lastStart.then(() => new Promise((resolve) => inNextTurn(resolve)));
+  return lastStart;
+}
 
 /** A call as its handler sees it. Iterating gives the caller's parts as they come. */
 export interface IncomingCall extends AsyncIterable<Content> {
@@ -83,6 +101,7 @@ export class IncomingStream {
   readonly #inbox: Inbox<WithJson<Content>>;
   readonly #abort = new AbortController();
   #sending = 0;
+  #hasErrorDetails = false;
 
   constructor(gateway: Gateway, { stream, ...fields }: Fields) {
     this.#gateway = gateway;
@@ -117,16 +136,20 @@ export class IncomingStream {
   }
 
   /** Runs the handler of a job. Returns its result, unless that has been uploaded as a file. */
-  async work(handler: QueueJobHandler, contents: Contents): Promise<Answer> {
-    const job = this.#asJob();
+  async work(handler: (job: QueueJob) => unknown, contents: Contents, errorDetails: boolean): Promise<Answer> {
+    this.#hasErrorDetails = errorDetails;
+    const steps = new StepRun(this.#abort, String(this.#fields.service), this.#gateway.log);
+    const job = this.#asJob(steps);
     const loaded = job.file ? await contents.load(job, { signal: job.signal }) : withChunks(job);
+    await ownTurn();
     job.signal.throwIfAborted(); // a handler that begins later would miss the event
-    const result = (await handler(loaded)) ?? undefined;
+    this.#request('started', {}, 'answer').catch(ignore); // not awaited, since another handler could come in between
+    const result = resultOf(await steps.around(() => handler(loaded)));
     if (contents.isInline(result)) return result;
     await withCopies(async (copies) => this.#request('reply', await contents.encode(result, copies)));
   }
 
-  #asJob(): QueueJob {
+  #asJob(steps: StepRun): QueueJob {
     const queue: StepStore = {
       progress: (text) => this.#request('progress', { text }),
       find: async (name) => (await this.#request<{ value?: Content }>('steps.find', { name })).value,
@@ -137,7 +160,7 @@ export class IncomingStream {
       this.#gateway.checkFiles();
       await this.#request('reply', { path: absolute(path), type: options?.type });
     };
-    return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, this.#abort), {
+    return Object.assign(decode<QueueJob>({ headers: {}, ...this.#fields }), stepsOf(queue, steps), {
       signal: this.#abort.signal,
       replyFile,
       giveUp: () => this.cancel('The job was given up'),
@@ -145,7 +168,7 @@ export class IncomingStream {
   }
 
   /** Runs a handler, and ends the stream with its outcome. Errors that the other side does not learn in full go to `report`. */
-  async answer(handler: () => ReturnType<CallHandler>, around: Around | undefined, report: (error: unknown) => void): Promise<void> {
+  async answer(handler: () => unknown, around: Around | undefined, report: (error: unknown) => void): Promise<void> {
     try {
       await (around ? around(() => this.#run(handler)) : this.#run(handler));
     } catch (error) {
@@ -163,14 +186,16 @@ export class IncomingStream {
     this.#gateway.forget(this.#inbox.id)?.fail(new CallError('cancelled', why, { ran: 'unknown' }));
   }
 
-  async #run(handler: () => ReturnType<CallHandler>): Promise<void> {
+  async #run(handler: () => unknown): Promise<void> {
     this.#abort.signal.throwIfAborted(); // a hook may have taken its time
     const answer = await handler();
     if (isAsyncIterable(answer)) {
-      for await (const part of answer) await this.#send(part);
+      for await (const part of answer) await this.#send(replyOf(part));
       await this.#finish({});
     } else {
-      await this.#finish(encodeBody(answer ?? undefined));
+      await this.#finish(answer === undefined || answer === null ? {} : encodeBody(replyOf(answer))).catch((error) => {
+        throw error?.code === 'invalid-params' ? new PermanentError('invalid-value', `The result is refused: ${error.message}`) : error;
+      });
     }
   }
 
@@ -178,8 +203,10 @@ export class IncomingStream {
     if (this.#isDueToEnd(error)) return;
     // A `no-worker` or `deadline` of a call that the handler has made itself would mislead this one's caller.
     const isForCaller = error instanceof CallError && error.ran === 'yes';
-    if (!isForCaller) report(error);
-    const told = isForCaller ? handlerError(error) : { code: 'failed', message: `the handler has failed with ${nameOf(error)}` };
+    if (!isForCaller || error.code === INVALID_VALUE) report(error);
+    const told = isForCaller
+      ? handlerError(error)
+      : { code: 'failed', message: this.#hasErrorDetails ? detailsOf(error) : `the handler has failed with ${nameOf(error)}` };
     try {
       await this.#finish({ error: told });
     } catch (refusal) {
@@ -255,9 +282,18 @@ function tellsOfEnd(error: unknown): boolean {
   return error instanceof CallError ? error.ran !== 'yes' : error instanceof UnibusError && error.code === 'unknown-stream';
 }
 
-/** Leaves out the message, which may hold secrets of the worker. */
+function detailsOf(error: unknown): string {
+  const { name, message, stack, cause } = Object(error);
+  const head = message === undefined ? inspect(error) : `${name}: ${message}${cause instanceof Error ? `\nCaused by: ${cause}` : ''}`;
+  const frames = String(stack).match(/^ +at .*/gm) ?? [];
+  const text = [head.slice(0, DETAIL_LENGTH), ...frames.slice(0, DETAIL_FRAMES)].join('\n');
+  return Buffer.from(text.slice(0, 2 * DETAIL_LENGTH)).toString(); // replaces half of a surrogate pair
+}
+
+/** Leaves out the message of a foreign error, which may hold secrets of the worker. */
 function nameOf(error: unknown): string {
   if (error instanceof CallError) return `a call that ended as ${error.code}`;
+  if (error instanceof UnibusError) return error.status || error instanceof GatewayError ? error.code : `${error.code}: ${error.message}`;
   return error instanceof Error ? error.name : typeof error;
 }
 

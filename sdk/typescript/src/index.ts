@@ -16,6 +16,7 @@ export type {
 } from './incoming.js';
 export { json, type WithJson } from './json.js';
 export type { Room } from './room.js';
+export type { InputOption, Schema } from './schema.js';
 export type { ErrorListener, Service } from './services.js';
 export type { JobSteps } from './steps.js';
 export type { Call, HalfCloseCall, ReplyStream, Stream, Subscription } from './streams.js';

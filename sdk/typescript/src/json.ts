@@ -1,7 +1,9 @@
+import { parseJson, type Schema } from './schema.js';
+
 /** Received content that can also be read as JSON. */
 export type WithJson<T> = T & {
-  /** Parses the text, whatever its media type, or throws a `SyntaxError`. Nothing checks that the value is a `V`. */
-  json<V = unknown>(): V;
+  /** Parses the text, whatever its media type, or throws a `SyntaxError`. Only a schema checks that the value is a `V`. */
+  json<V = unknown>(type?: Schema<V>): V;
 };
 
 export const JSON_TYPE = 'application/json';
@@ -21,5 +23,8 @@ function refuseLoss(_key: string, value: unknown): unknown {
 
 /** Adds `json`, which is not enumerable, so that content can still be compared, cloned and posted to a thread. */
 export function withJson<T extends { readonly text: string }>(content: T): WithJson<T> {
-  return Object.defineProperty(content, 'json', { value: () => JSON.parse(content.text), writable: true }) as WithJson<T>;
+  return Object.defineProperty(content, 'json', {
+    value: (type?: Schema<unknown>) => parseJson(content.text, type),
+    writable: true,
+  }) as WithJson<T>;
 }

@@ -2,9 +2,10 @@ import { Contents } from './contents.js';
 import { type Files, filesOf, withCopies } from './files.js';
 import type { Gateway } from './gateway.js';
 import { type Around, around, type Hook, type Operation } from './hook.js';
-import type { JsonCallHandler, QueueJobHandler } from './incoming.js';
+import type { JsonCall, QueueJob } from './incoming.js';
 import { type Change, type JobFields, jobOf, jobParams, type RoomRequest, submitAll } from './jobs.js';
 import type { WithJson } from './json.js';
+import { type InputOption, withInput } from './schema.js';
 import type { ErrorListener, Service, Services } from './services.js';
 import { SlotWatch } from './slots.js';
 import { type Call, type HalfCloseCall, type ReplyStream, RequestedStream, type Stream, type Subscription } from './streams.js';
@@ -128,11 +129,17 @@ export class Room {
   }
 
   /** Offers a service to the room's members. Handlers run concurrently, and each holds its slot until it has ended. */
-  serve(service: string, handler: JsonCallHandler, options?: OfferOptions): Promise<Service> {
+  serve<T = undefined>(
+    service: string,
+    handler: (call: JsonCall, input: T) => unknown,
+    options?: OfferOptions & InputOption<T>,
+  ): Promise<Service> {
+    const { input, ...offer } = options ?? {};
+    const typed = withInput(handler, input);
     return this.#services.offer(
       'serve',
-      { ...options, room: this.roomId, service },
-      (stream) => handler(stream.asCall()),
+      { ...offer, room: this.roomId, service },
+      (stream) => typed(stream.asCall()),
       (stream) => this.#around('serve', service, stream.describe()),
     );
   }
@@ -207,16 +214,21 @@ export class Room {
   }
 
   /** Takes the jobs of a service. A cancelled job holds its slot and its group until its handler has ended. */
-  async work(service: string, handler: QueueJobHandler, options?: WorkOptions): Promise<Service> {
-    const { rateLimit, ...offer } = options ?? {};
+  async work<T = undefined>(
+    service: string,
+    handler: (job: QueueJob, input: T) => unknown,
+    options?: WorkOptions & InputOption<T>,
+  ): Promise<Service> {
+    const { rateLimit, input, errorDetails = false, ...offer } = options ?? {};
+    const typed = withInput(handler, input);
     this.#gateway.checkQueueOptions(rateLimit);
     // The gateway refuses a 0, and would take a limit without its fields for none.
     const rate = rateLimit === undefined ? {} : { rateStarts: rateLimit.starts || 0, ratePeriodMs: rateLimit.periodMs };
-    const params = { ...offer, ...rate, takesFiles: true, room: this.roomId, service };
+    const params = { ...offer, ...rate, takesFiles: true, confirmsStart: true, room: this.roomId, service };
     return await this.#services.offer(
       'work',
       params,
-      (stream) => stream.work(handler, this.#contents),
+      (stream) => stream.work(typed, this.#contents, errorDetails),
       (stream) => this.#around('work', service, stream.describe()),
     );
   }

@@ -1,7 +1,7 @@
 import { GatewayError } from './errors.js';
 import type { Gateway } from './gateway.js';
 import type { Around } from './hook.js';
-import { type CallHandler, IncomingStream } from './incoming.js';
+import { IncomingStream } from './incoming.js';
 import { SlotWatch } from './slots.js';
 import type { OfferOptions } from './types.js';
 import { deferred, ignore, onAbort, settled } from './waiting.js';
@@ -44,7 +44,7 @@ export class Services {
   async offer(
     method: 'serve' | 'work',
     params: OfferOptions & { room: string; service: string },
-    handler: (stream: IncomingStream) => ReturnType<CallHandler>,
+    handler: (stream: IncomingStream) => unknown,
     around: (stream: IncomingStream) => Around | undefined,
   ): Promise<Service> {
     const gateway = this.#gateway;

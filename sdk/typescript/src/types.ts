@@ -176,6 +176,8 @@ export interface WorkOptions extends OfferOptions {
   rateLimit?: RateLimit | undefined;
   /** Lets a large result that finds no space displace the oldest ones of this member and service. By default, its job waits. */
   dropOldResults?: boolean | undefined;
+  /** Stores the message and the innermost frames of an error that fails a job, in place of its name. All members can read them. */
+  errorDetails?: boolean | undefined;
 }
 
 export interface RateLimit {

@@ -3,6 +3,7 @@ import './messages.js';
 import './calls.js';
 import './rooms.js';
 import './queues.js';
+import './steps.js';
 import './files.js';
 import './json.js';
 import './workers.js';

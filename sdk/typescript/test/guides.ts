@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
 import * as unibus from 'unibus';
+import { z } from 'zod';
 import { alice, directory, packageRoot, test, until } from './fixture.js';
 
 /** Runs the first block of a page that contains the text, and returns what it has printed. Worker and caller share one client. */
@@ -52,6 +53,7 @@ test('the guides to jobs', async () => {
   assert.equal((await room.schedules())[0]?.zone, 'Europe/Berlin');
   await assert.rejects((await room.submit('charge', '17')).result(), { code: 'bad-order' });
 
+  assert.equal(await run('typed-values.md', 'input:', { room, z }), '500');
   await run('job-steps.md', 'job.step', { room, askModel: String });
   const { id } = await room.submit('article', 'tea');
   await until(async () => (await room.job(id)).steps?.includes('cool-off') === true);

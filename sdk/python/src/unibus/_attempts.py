@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 import asyncio
+import builtins
 import contextlib
 import inspect
 import json
 import os
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Protocol, TypeVar, overload
+from typing import Any, Protocol, TypeVar, overload
 
-from . import _wire
+from . import _typed, _wire
+from ._contents import RECORD_BYTES
 from ._errors import CallError, JobSleep
 from ._exchange import Exchange
+from ._failures import is_cancelling
 from ._files import absolute
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
+from ._steps import StepRun, Steps
 from ._values import Content, JobPayload, _JobData, json_content
 from ._wire import Json
 
@@ -28,7 +32,8 @@ _TEXT = "text/plain"
 class Attempt(Protocol):
     """The queue, or a fake of it, as one run of a handler uses it."""
 
-    asleep: bool
+    @property
+    def run(self) -> Steps: ...
 
     def cancellation(self) -> str | None: ...
 
@@ -39,9 +44,6 @@ class Attempt(Protocol):
     async def find_step(self, name: str) -> Content | None: ...
 
     async def store_step(self, name: str, value: Content) -> Content: ...
-
-    async def begin_sleep(self, name: str, duration: float) -> bool:
-        """Returns false if that sleep is over."""
 
 
 class _Attached(_JobData):
@@ -90,35 +92,48 @@ class IncomingJob(_JobFields):
     @overload
     async def step(self, name: str, work: Callable[[], _T]) -> _T: ...
 
-    async def step(self, name: str, work: Callable[[], object]) -> object:
-        """Returns the stored value of a step, or calls `work` and stores its value. Each step needs its own name, also in a loop.
+    @overload
+    async def step(self, name: str, work: Callable[[], object], *, type: builtins.type[_T]) -> _T: ...
 
-        The value is bytes or a JSON value. The first run also gets it as it was stored, so a tuple is a list in every attempt.
+    @overload
+    async def step(self, name: str, work: Callable[[], object], *, type: object) -> Any: ...
+
+    async def step(self, name: str, work: Callable[[], object], *, type: object = None) -> object:
+        """Returns the stored value of a step, or calls `work` and stores its value. Each further use of a name is a new step.
+
+        The value is stored as bytes or JSON. The first run also gets it as it was stored, so without `type` a dataclass is a dict.
         `work` is called on the event loop. For a function that blocks, give ``lambda: asyncio.to_thread(function)``.
         """
         if not callable(work):
             raise TypeError(f"the step {name!r} needs a function, not its result: write `lambda: ...`")
-        stored = await self._running().find_step(name)
-        if stored is None:
-            value = work()
-            encoded = encode_step(name, await value if inspect.isawaitable(value) else value)
-            stored = await self._running().store_step(name, encoded)
-        return decode_step(stored)
+
+        def read(content: Content) -> object:
+            value = decode_step(content)
+            return value if type is None else _typed.convert(value, type, f"the value of the step {name!r}")
+
+        async def find_or_store(stored_name: str) -> object:
+            stored = await self._running().find_step(stored_name)
+            if stored is None:
+                value = work()
+                encoded = encode_step(name, await value if inspect.isawaitable(value) else value)
+                if type is not None:
+                    read(encoded)  # a stored value that does not fit would also fail each retry
+                stored = await self._running().store_step(stored_name, encoded)
+            return read(stored)
+
+        return await self._running().run.step(name, find_or_store)
 
     async def sleep(self, name: str, duration: float) -> None:
-        """Frees the worker for some seconds, at no cost of an attempt, by raising `JobSleep`. A sleep needs its own name, like a step.
+        """Frees the worker for some seconds, at no cost of an attempt, by raising `JobSleep`. Running steps finish first.
 
         After that time the handler runs again from its beginning, and this method returns. So put the work before it into steps.
         """
-        attempt = self._running()
-        if await attempt.begin_sleep(name, duration):
-            attempt.asleep = True
-            raise JobSleep
+        await self._running().run.sleep(name, duration)
 
     def _running(self) -> Attempt:
         if not hasattr(self, "_attempt"):
             raise RuntimeError("no worker runs this job: use the object that the handler got, or unibus.testing.FakeJob")
-        if self._attempt.asleep:
+        if self._attempt.run.asleep:
             raise JobSleep
         if self._attempt.cancellation():
             raise asyncio.CancelledError
@@ -128,8 +143,18 @@ class IncomingJob(_JobFields):
 JobHandler = Callable[[IncomingJob], Awaitable[JobPayload | None]]
 """An async function that returns the result."""
 
+ValueJobHandler = Callable[[IncomingJob], Awaitable[object]] | Callable[[IncomingJob, Any], Awaitable[object]]
+"""A handler that may also take a typed input, and return a value for JSON."""
+
 
 def encode_step(name: str, value: object) -> Content:
+    content = _step_content(name, value)
+    if (size := len(content.data)) > RECORD_BYTES:
+        raise CallError("too-large", f"the step {name!r} has {size} bytes, more than {RECORD_BYTES}: store it as a file, and use its id")
+    return content
+
+
+def _step_content(name: str, value: object) -> Content:
     if isinstance(value, bytes | bytearray | memoryview):
         return Content(bytes(value))
     if isinstance(value, str):
@@ -137,8 +162,8 @@ def encode_step(name: str, value: object) -> Content:
             return Content(value.encode(), _TEXT)
     try:
         return json_content(value)
-    except (TypeError, ValueError) as error:
-        raise TypeError(f"the step {name!r} must return bytes or a JSON value: {error}") from None
+    except (TypeError, ValueError, RecursionError) as error:
+        raise _typed.InvalidValueError("invalid-value", f"the step {name!r} must return bytes or a JSON value: {error}") from None
 
 
 def decode_step(stored: Content) -> object:
@@ -151,12 +176,25 @@ def attach(job: _JobFields, attempt: Attempt) -> None:
     object.__setattr__(job, "_attempt", attempt)
 
 
-async def run_handler(handler: JobHandler, job: IncomingJob, scope: Scope = NO_SCOPE) -> JobPayload | None:
-    """Runs a handler until it ends or its job sleeps."""
+async def run_handler(handler: Callable[..., object], job: IncomingJob, scope: Scope = NO_SCOPE, input: object = None) -> JobPayload | None:
+    """Runs a handler in a `handler_task` until it ends or its job sleeps, and then lets its steps finish."""
+    run = job._attempt.run
+    assert isinstance(run, StepRun)
+    cancelled = False
+    try:
+        return await _call_handler(handler, job, scope, input)
+    except BaseException as error:
+        cancelled = is_cancelling() if isinstance(error, asyncio.CancelledError) else not isinstance(error, Exception)
+        raise
+    finally:
+        await run.finish(cancelled=cancelled or job.cancellation is not None)
+
+
+async def _call_handler(handler: Callable[..., object], job: IncomingJob, scope: Scope, input: object) -> JobPayload | None:
     if isinstance(handler, ScopedHandler):
-        return await handler(job, scope)
+        return await handler(job, scope, input)
     with scope, until_asleep(job):
-        result = handler(job)
+        result = handler(job) if input is None else handler(job, _typed.parse_input(job.data, input))
         if not inspect.isawaitable(result):
             raise TypeError(f"the handler of {job.service!r} must be declared with `async def`, or be wrapped in unibus.in_thread()")
         return _wire.returnable(await result)
@@ -170,7 +208,7 @@ def until_asleep(job: _JobFields) -> Iterator[None]:
     except (KeyboardInterrupt, SystemExit, GeneratorExit):
         raise
     except BaseException:  # a task group wraps the JobSleep of one of its tasks
-        if not job._attempt.asleep:
+        if not job._attempt.run.asleep:
             raise
 
 
@@ -186,13 +224,13 @@ def incoming_job(gateway: Gateway, exchange: Exchange, wire: Json) -> IncomingJo
         submitter_name=wire.get("submitter_name"),
         headers=wire.get("headers", {}),
     )
-    attach(job, _GatewayAttempt(gateway, exchange))
+    attach(job, _GatewayAttempt(gateway, exchange, job.service))
     return job
 
 
 class _GatewayAttempt:
-    def __init__(self, gateway: Gateway, exchange: Exchange) -> None:
-        self.asleep = False
+    def __init__(self, gateway: Gateway, exchange: Exchange, service: str) -> None:
+        self.run = StepRun(service, self.begin_sleep)
         self._gateway = gateway
         self._exchange = exchange
 

@@ -26,7 +26,7 @@ _HANDOVER_SECONDS = 10.0
 _CANCEL_SECONDS = 5.0
 _LISTENERS = frozenset({"subscribe", "presence", "events", "serve", "work"})
 _STREAMS = _LISTENERS | {"history", "call", "files.read"}
-_PARTS = frozenset({"hello", "send", "finish", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
+_PARTS = frozenset({"hello", "send", "finish", "started", "progress", "steps.find", "steps.store", "sleep", "reply", "files.get"})
 # Results and acknowledgements go out at once, since the next handler may hold the loop for long.
 _BATCHED = frozenset({"request", "publish"})
 

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from datetime import datetime
 from typing import Literal, TypeVar
 
 from . import _wire
-from ._attempts import JobHandler, incoming_job, run_handler
+from ._attempts import ValueJobHandler, incoming_job, run_handler
 from ._connection import Connection, Link, require
 from ._contents import Downloads, job_body
 from ._exchange import Exchange
@@ -15,7 +16,7 @@ from ._files import Copies, Files
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, DetachedScope, Operation, Scope, scope_of
 from ._jobs import Job, submit_all
-from ._services import CallHandler, Handle, IncomingCall, Service, answer
+from ._services import Handle, IncomingCall, Service, ValueCallHandler, answer
 from ._streams import Call, ReplyStream, Stream
 from ._values import (
     ABSENT,
@@ -40,6 +41,8 @@ from ._wire import Json
 
 _T = TypeVar("_T")
 _ReplyT = TypeVar("_ReplyT", bound=ReplyStream)
+
+_TURNS_TO_READ = 2  # of the event loop, until a line in the pipe has taken effect
 
 
 class Room:
@@ -166,18 +169,21 @@ class Room:
     def serve(
         self,
         service: str,
-        handler: CallHandler,
+        handler: ValueCallHandler,
         *,
+        input: object = None,
         description: str | None = None,
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
     ) -> Service:
-        """Offers a service to all members, or to the endpoints of `allow`. Calls beyond `concurrency` wait, or fail as ``busy``."""
+        """Offers a service to all members, or to the endpoints of `allow`. Calls beyond `concurrency` wait, or fail as ``busy``.
+
+        With a type as `input`, the handler gets the request as a value of that type in its second argument.
+        """
 
         async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
-            return _wire.payload(
-                await answer(handler, IncomingCall(gateway, exchange, item), self._handler_scope("serve", item, item["caller"]["endpoint"]))
-            )
+            scope = self._handler_scope("serve", item, item["caller"]["endpoint"])
+            return _wire.payload(await answer(handler, IncomingCall(gateway, exchange, item), scope, input))
 
         return self._offer("serve", _terms(service, description, concurrency, allow), handle)
 
@@ -333,24 +339,33 @@ class Room:
     def work(
         self,
         service: str,
-        handler: JobHandler,
+        handler: ValueJobHandler,
         *,
+        input: object = None,
         description: str | None = None,
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
         rate_limit: tuple[int, float] | None = None,
         drop_old_results: bool = False,
+        error_details: bool = False,
     ) -> Service:
         """Takes jobs. After an exception of the handler, a queue tries the job again, and a room with history fails it for good.
 
         The handler's task is cancelled when its job is cancelled or lost, or its time limit has passed.
         A `rate_limit` of ``(10, 60)`` lets all workers of a queue together start 10 jobs in 60 s. Give each worker the same limit.
         A large result that finds no space waits. With `drop_old_results`, it displaces the oldest ones of this member and service.
+        With a type as `input`, the handler gets the job's content as a value of that type in its second argument.
+        With `error_details`, a failure stores the exception's message and the end of its stack, which all members can read.
         """
+        turn = asyncio.Lock()
 
         async def handle(gateway: Gateway, exchange: Exchange, item: Json) -> Json:
             job = await self._downloads_of(gateway).load(item, lambda wire: incoming_job(gateway, exchange, wire))
-            result = await run_handler(handler, job, self._handler_scope("work", item, item["submitter"]))
+            async with turn:  # the last handler may have held the loop for so long that this job was handed back
+                for _ in range(_TURNS_TO_READ):
+                    await asyncio.sleep(0)
+            gateway.begin("started", {"stream": exchange.id})  # not awaited, since another handler could come in between
+            result = await run_handler(handler, job, self._handler_scope("work", item, item["submitter"]), input)
             with Copies(self._link) as copies:
                 body = await job_body(self._link, copies, result)
                 if "path" not in body:
@@ -362,7 +377,9 @@ class Room:
         starts, period = (None, None) if rate_limit is None else rate_limit
         rate: Json = {"rate_starts": starts, "rate_period_ms": _wire.millis(period)}
         files: Json = {"takes_files": True, "drop_old_results": drop_old_results or None}
-        return self._offer("work", _terms(service, description, concurrency, allow) | rate | files, handle)
+        return self._offer(
+            "work", _terms(service, description, concurrency, allow) | rate | files | {"confirms_start": True}, handle, error_details
+        )
 
     async def members(self) -> list[Member]:
         """Lists the members; in an encrypted room, as its owners have signed them."""
@@ -420,9 +437,9 @@ class Room:
                 scope.leave(error)
             raise
 
-    def _offer(self, method: str, terms: Json, handle: Handle) -> Service:
+    def _offer(self, method: str, terms: Json, handle: Handle, error_details: bool = False) -> Service:
         offer = {"room": self.id, "confirms_end": True, **terms}
-        return self._link.on_loop(lambda connection: Service(connection.gateway, method, offer, handle, connection.services))
+        return self._link.on_loop(lambda connection: Service(connection.gateway, method, offer, handle, connection.services, error_details))
 
     def _target(
         self,

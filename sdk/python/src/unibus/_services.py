@@ -10,9 +10,10 @@ from collections.abc import AsyncGenerator, AsyncIterable, AsyncIterator, Awaita
 from types import MappingProxyType, TracebackType
 from typing import Any
 
-from . import _wire
+from . import _typed, _wire
 from ._errors import CallError, GatewayError, PermanentError, RetryAfterError, UnibusError
 from ._exchange import Exchange
+from ._failures import chosen_error, describe, handler_task, is_cancelling
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
 from ._slots import SlotWatch
@@ -82,25 +83,29 @@ class IncomingCall:
 CallHandler = Callable[[IncomingCall], Awaitable[Payload | None] | AsyncIterable[Payload]]
 """An async function that returns the reply, or an async generator that yields its parts."""
 
+_Values = Awaitable[object] | AsyncIterable[object]
+ValueCallHandler = Callable[[IncomingCall], _Values] | Callable[[IncomingCall, Any], _Values]
+"""A handler that may also take a typed input, and return a value for JSON."""
+
 Handle = Callable[[Gateway, Exchange, Json], Awaitable[Json]]
 
 
-async def answer(handler: CallHandler, call: IncomingCall, scope: Scope = NO_SCOPE) -> Payload | None:
+async def answer(handler: Callable[..., object], call: IncomingCall, scope: Scope = NO_SCOPE, input: object = None) -> Payload | None:
     if isinstance(handler, ScopedHandler):
-        return _wire.sendable(await handler(call, scope))
+        return _wire.sendable(await handler(call, scope, input))
     with scope:
-        return _wire.sendable(await _reply(handler, call))
+        return _wire.replyable(await _reply(handler, call, input))
 
 
-async def _reply(handler: CallHandler, call: IncomingCall) -> Payload | None:
-    reply = handler(call)
+async def _reply(handler: Callable[..., object], call: IncomingCall, input: object) -> object:
+    reply = handler(call) if input is None else handler(call, _typed.parse_input(await call.read(), input))
     if isinstance(reply, Awaitable):
         return await reply
     if not isinstance(reply, AsyncIterable):
         raise TypeError(f"the handler of {call.service!r} must be declared with `async def`, or be wrapped in unibus.in_thread()")
     try:
         async for part in reply:
-            await call.send(part)
+            await call.send(_wire.replyable(part))
     finally:
         if isinstance(reply, AsyncGenerator):
             await reply.aclose()
@@ -118,11 +123,12 @@ class Service:
     Each call or job has a task, which is cancelled when nobody wants its outcome any more. Its slot is free when the task has ended.
     """
 
-    def __init__(self, gateway: Gateway, method: str, offer: Json, handle: Handle, owner: set[Service]) -> None:
+    def __init__(self, gateway: Gateway, method: str, offer: Json, handle: Handle, owner: set[Service], error_details: bool) -> None:
         self.name: str = offer["service"]
         self._gateway = gateway
         self._handle = handle
         self._owner = owner
+        self._error_details = error_details
         self._slots = SlotWatch(offer) if method == "work" else None
         self._context = contextvars.copy_context()
         self._context.run(serving_gateway.set, gateway)
@@ -172,7 +178,7 @@ class Service:
 
     def _on_item(self, item: Json) -> None:
         incoming = self._gateway.adopt(item["stream"])
-        task = self._context.run(asyncio.create_task, self._serve(incoming, item), name=f"unibus {self.name} {incoming.id}")
+        task = self._context.run(handler_task, self._serve(incoming, item), name=f"unibus {self.name} {incoming.id}")
         incoming.on_error = lambda _: task.cancel()
         self._tasks[task] = incoming
         task.add_done_callback(lambda _: self._on_done(task, incoming))
@@ -199,21 +205,32 @@ class Service:
         try:
             try:
                 outcome = await self._handle(self._gateway, incoming, item)
-            except CallError as error:
-                if error._received:  # the code of a call that the handler made, such as `busy`, would mislead its own caller
+                await self._finish_with_result(incoming, outcome)
+            except Exception as error:
+                if (chosen := chosen_error(error)) is None:
                     raise
-                outcome = {"error": _handler_error(error)}
-            await self._finish(incoming, outcome)
-        except Exception as error:
+                if isinstance(chosen, _typed.InvalidValueError):
+                    _log.warning("the handler of %r has failed: %s", self.name, chosen)
+                await self._finish(incoming, {"error": _handler_error(chosen)})
+        except (Exception, asyncio.CancelledError) as error:
+            if isinstance(error, asyncio.CancelledError) and (incoming.error or is_cancelling()):
+                raise
             try:
-                # The text of an exception may hold secrets, so the other side learns only its class.
-                await self._finish(incoming, {"error": {"message": type(error).__name__}})
+                await self._finish(incoming, {"error": {"message": describe(error, self._error_details)}})
             except UnibusError:
                 pass  # the other side has gone
             finally:
                 if not (incoming.error and isinstance(error, UnibusError)):
                     job = f" in attempt {item['attempt']} of job {item['id']}" if "attempt" in item else ""
                     _log.error("the handler of %r has failed%s", self.name, job, exc_info=error)
+
+    async def _finish_with_result(self, incoming: Exchange, outcome: Json) -> None:
+        try:
+            await self._finish(incoming, outcome)
+        except UnibusError as error:
+            if error.code == "invalid-params":
+                raise _typed.InvalidValueError("invalid-value", f"the result is refused: {error.message}") from error
+            raise
 
     async def _finish(self, incoming: Exchange, outcome: Json) -> None:
         await self._gateway.request("finish", {"stream": incoming.id, **outcome})

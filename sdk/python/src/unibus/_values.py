@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import builtins
 import enum
 import json
 import os
 from collections.abc import AsyncIterator, Mapping
 from dataclasses import KW_ONLY, dataclass, field, fields
 from datetime import datetime
-from typing import TYPE_CHECKING, Any, Literal, SupportsIndex
+from typing import TYPE_CHECKING, Any, Literal, SupportsIndex, TypeVar, overload
 
+from . import _typed
 from ._chunks import Chunks, ChunkSource
 from ._errors import CallError
+
+_T = TypeVar("_T")
 
 Role = Literal["owner", "member"]
 
@@ -31,14 +35,20 @@ class Content:
         """The data as UTF-8, with U+FFFD for bytes that are not."""
         return self.data.decode(errors="replace")
 
-    def json(self) -> Any:
-        """Parses the data as JSON, whatever its type. Raises `ValueError` if it is not JSON."""
-        return json.loads(self.data)
+    @overload
+    def json(self, type: builtins.type[_T]) -> _T: ...
+
+    @overload
+    def json(self, type: object = None) -> Any: ...
+
+    def json(self, type: object = None) -> Any:
+        """Parses the data as JSON, or as a `type` such as a dataclass. Raises `ValueError` if it is not JSON, or does not fit."""
+        return json.loads(self.data) if type is None else _typed.parse(self.data, type)
 
 
 def json_content(value: object) -> Content:
     """Encodes a value as ``application/json``, for a handler to return or yield. Methods that send take ``json=value``."""
-    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), allow_nan=False)
+    text = json.dumps(value, ensure_ascii=False, separators=(",", ":"), allow_nan=False, default=_typed.plain)
     return Content(text.encode(errors="backslashreplace"), "application/json")
 
 

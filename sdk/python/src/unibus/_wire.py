@@ -13,6 +13,7 @@ from types import MappingProxyType
 from typing import Any, TypeVar
 
 from . import _values as values
+from ._typed import InvalidValueError
 
 Json = dict[str, Any]
 
@@ -37,8 +38,18 @@ def sendable(content: object) -> values.Payload | None:
     raise TypeError(f"cannot send a {type(content).__name__}: give str, bytes or unibus.Content, or unibus.json_content(value) for JSON")
 
 
+def replyable(reply: object) -> values.Payload | None:
+    """Returns what a handler has returned or yielded, as JSON unless it can be sent as it is."""
+    try:
+        if isinstance(reply, str) and not reply.isascii():
+            reply.encode()
+        return reply if reply is None or isinstance(reply, values.Payload) else values.json_content(reply)
+    except (TypeError, ValueError, RecursionError) as error:
+        raise InvalidValueError("invalid-value", f"the handler must return text, bytes or a JSON value: {error}") from error
+
+
 def returnable(result: object) -> values.JobPayload | None:
-    return result if isinstance(result, os.PathLike) else sendable(result)
+    return result if isinstance(result, os.PathLike) else replyable(result)
 
 
 def either(content: _T, json: object) -> _T | values.Content:

@@ -3,10 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { inPieces, LOADED_BYTES, RECORD_BYTES, withoutData } from '../contents.js';
 import { CallError, JobSleep, UnibusError } from '../errors.js';
-import { isAsyncIterable, type JsonCall, type JsonCallHandler, type QueueJob, type QueueJobHandler, readWhole } from '../incoming.js';
+import { isAsyncIterable, type JsonCall, type QueueJob, readWhole } from '../incoming.js';
 import type { WithJson } from '../json.js';
+import { StepRun } from '../run.js';
+import { type InputOption, parseJson, type Schema, withInput } from '../schema.js';
 import { decodeStep, encodeStep, type StepStore, stepsOf } from '../steps.js';
 import type { Body, Content, FileReference, Instance, JobBody } from '../types.js';
+import { replyOf, resultOf } from '../values.js';
 import { decode, encodeBody } from '../wire.js';
 
 const ENDPOINT = 'UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY';
@@ -55,10 +58,10 @@ export class FakeCall implements JsonCall {
   }
 
   /** Runs a handler, and returns its whole reply with the type of the first part. Rejects with what the handler throws. */
-  async run(handler: JsonCallHandler): Promise<WithJson<Content>> {
-    const answer = (await handler(this)) ?? undefined;
-    if (isAsyncIterable(answer)) for await (const part of answer) await this.send(part);
-    else if (answer !== undefined) await this.send(answer);
+  async run<T = undefined>(handler: (call: JsonCall, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
+    const answer = (await withInput(handler, options?.input)(this)) ?? undefined;
+    if (isAsyncIterable(answer)) for await (const part of answer) await this.send(replyOf(part));
+    else if (answer !== undefined) await this.send(replyOf(answer));
     this.signal.throwIfAborted();
     return contentOf({ type: this.sent[0]?.type ?? BYTES, data: Buffer.concat(this.sent.map(({ data }) => data)) });
   }
@@ -82,7 +85,7 @@ class FakeStore implements StepStore {
 
   async store(name: string, value: Body): Promise<WithJson<Content>> {
     if (this.steps.size >= MAX_STEPS) throw new CallError('too-many-steps', `A job has at most ${MAX_STEPS} steps`);
-    const stored = this.steps.get(name) ?? limited(value);
+    const stored = this.steps.get(name) ?? contentOf(value);
     this.steps.set(name, stored);
     return stored;
   }
@@ -101,6 +104,7 @@ export class FakeJob implements QueueJob {
   readonly #store = new FakeStore();
   #reply: Body = '';
   #abort = new AbortController();
+  #steps = this.#newRun();
   readonly service: string = 'test';
   readonly id: string;
   readonly attempt: number;
@@ -112,15 +116,16 @@ export class FakeJob implements QueueJob {
   readonly headers: Readonly<Record<string, string>>;
   /** The texts that the handler has given to `progress`. */
   readonly reports: readonly string[] = this.#store.reports;
-  readonly json: QueueJob['json'] = () => JSON.parse(this.text);
+  readonly json: QueueJob['json'] = (type) => parseJson(this.text, type);
   readonly chunks: QueueJob['chunks'];
   readonly file?: FileReference;
   readonly replyFile: QueueJob['replyFile'] = async (path, options) => {
     this.#reply = { type: options?.type ?? BYTES, data: readFileSync(path) };
   };
-  readonly progress: QueueJob['progress'] = (text) => stepsOf(this.#store, this.#abort).progress(text);
-  readonly step: QueueJob['step'] = (name, work) => stepsOf(this.#store, this.#abort).step(name, work);
-  readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#abort).sleep(name, durationMs);
+  readonly progress: QueueJob['progress'] = (text) => stepsOf(this.#store, this.#steps).progress(text);
+  readonly step: QueueJob['step'] = <T>(name: string, work: () => unknown, options?: { type: Schema<T> }) =>
+    stepsOf(this.#store, this.#steps).step(name, work, options);
+  readonly sleep: QueueJob['sleep'] = (name, durationMs) => stepsOf(this.#store, this.#steps).sleep(name, durationMs);
   readonly giveUp: () => void = () => this.#abort.abort(new CallError('abandoned', 'The job was given up', { ran: 'unknown' }));
 
   /**
@@ -148,7 +153,7 @@ export class FakeJob implements QueueJob {
     this.submitter = options.endpoint ?? ENDPOINT;
     this.submitterName = options.name ?? 'alice';
     this.headers = inLowerCase(options.headers ?? {});
-    for (const [name, value] of Object.entries(options.steps ?? {})) this.#store.steps.set(name, limited(encodeStep(name, value)));
+    for (const [name, value] of Object.entries(options.steps ?? {})) this.#store.steps.set(name, contentOf(encodeStep(name, value)));
   }
 
   get signal(): AbortSignal {
@@ -175,27 +180,28 @@ export class FakeJob implements QueueJob {
    * Runs a handler, and returns its result. Rejects with what the handler throws, or as `abandoned` if it gives up.
    * After a sleep, it runs the handler again at once.
    */
-  async run(handler: QueueJobHandler): Promise<WithJson<Content>> {
+  async run<T = undefined>(handler: (job: QueueJob, input: T) => unknown, options?: InputOption<T>): Promise<WithJson<Content>> {
     const { signal } = this;
     try {
       signal.throwIfAborted();
       this.#reply = '';
-      const result = await handler(this);
+      this.#steps = this.#newRun();
+      const result = await this.#steps.around(() => withInput(handler, options?.input)(this));
       signal.throwIfAborted();
-      return contentOf(result ?? this.#reply);
+      return contentOf(resultOf(result) ?? this.#reply);
     } catch (error) {
       if (!signal.aborted) throw error;
       this.#abort = new AbortController();
-      if (signal.reason instanceof JobSleep) return this.run(handler);
+      if (signal.reason instanceof JobSleep) return await this.run(handler, options);
       throw signal.reason;
+    } finally {
+      this.#steps = this.#newRun();
     }
   }
-}
 
-function limited(body: Body): WithJson<Content> {
-  const content = contentOf(body);
-  if (content.data.length > RECORD_BYTES) throw new CallError('too-large', `The value has more than ${RECORD_BYTES} bytes`);
-  return content;
+  #newRun(): StepRun {
+    return new StepRun(this.#abort, 'test', console.warn);
+  }
 }
 
 function inLowerCase(headers: Record<string, string>): Record<string, string> {

@@ -10,7 +10,7 @@ from typing import TypeVar, cast
 from .. import _bus, _files, _jobs, _room, _services, _streams
 from .._services import GRACE_SECONDS
 from .._values import Event, JobRequest, Message, PresenceEvent, RoomInfo, _JobData
-from ._handlers import CallHandler, JobHandler, in_thread
+from ._handlers import ValueCallHandler, ValueJobHandler, in_thread
 from ._link import BlockingLink
 from ._streams import Call, ReplyStream, Stream
 from ._twins import _LoopBound, _Twinned, blocking, converted, forwarded, run_here
@@ -142,25 +142,30 @@ class Room(_Twinned[_room.Room]):
     def serve(
         self,
         service: str,
-        handler: CallHandler,
+        handler: ValueCallHandler,
         *,
+        input: object = None,
         description: str | None = None,
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
     ) -> Service:
         """Offers a service like `unibus.Room.serve`, and runs its handler in up to `concurrency` threads."""
-        return Service(self._twin.serve(service, in_thread(handler), description=description, concurrency=concurrency, allow=allow))
+        return Service(
+            self._twin.serve(service, in_thread(handler), input=input, description=description, concurrency=concurrency, allow=allow)
+        )
 
     def work(
         self,
         service: str,
-        handler: JobHandler,
+        handler: ValueJobHandler,
         *,
+        input: object = None,
         description: str | None = None,
         concurrency: int = 16,
         allow: Iterable[str] | None = None,
         rate_limit: tuple[int, float] | None = None,
         drop_old_results: bool = False,
+        error_details: bool = False,
     ) -> Service:
         """Takes jobs like `unibus.Room.work`, and runs their handler in up to `concurrency` threads."""
         return Service(
@@ -172,6 +177,8 @@ class Room(_Twinned[_room.Room]):
                 allow=allow,
                 rate_limit=rate_limit,
                 drop_old_results=drop_old_results,
+                input=input,
+                error_details=error_details,
             )
         )
 

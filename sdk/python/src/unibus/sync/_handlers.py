@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import builtins
 import concurrent.futures
 import contextlib
 import contextvars
@@ -12,11 +13,12 @@ import threading
 from collections.abc import Awaitable, Callable, Generator, Iterator, Mapping
 from typing import Any, TypeVar, overload
 
-from .. import _attempts, _services, _wire
+from .. import _attempts, _services, _typed, _wire
 from .._chunks import Chunks
 from .._errors import UnibusError
 from .._exchange import Home
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
+from .._steps import StepBody, StepRun
 from .._values import Content, Instance, JobPayload, Payload
 from ._twins import _LoopBound, _Twinned, blocking, run_here
 from ._waits import Cancellation, CancelledError, this_thread
@@ -80,14 +82,32 @@ class IncomingCall(_HandlerBound[_services.IncomingCall], _Cancellable):
     finish = blocking(_services.IncomingCall.finish)
 
 
-class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
+class _BlockingSteps(_HandlerBound[StepRun]):
     @property
     def asleep(self) -> bool:
         return self._twin.asleep
 
-    @asleep.setter
-    def asleep(self, asleep: bool) -> None:
-        self._twin.asleep = asleep
+    async def step(self, name: str, body: StepBody) -> object:
+        use = self._run(lambda: self._twin.begin(name))
+        succeeded = False
+        try:
+            with use.enclosing():
+                value = await body(use.stored)
+            succeeded = True
+            return value
+        finally:
+            with contextlib.suppress(RuntimeError):  # the loop is closed
+                self._home.loop.call_soon_threadsafe(self._twin.end, use, succeeded)
+
+    async def sleep(self, name: str, duration: float) -> None:
+        self._run(lambda: self._twin.sleep(name, duration))
+
+
+class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
+    def __init__(self, twin: _attempts.Attempt, cancellation: Cancellation) -> None:
+        super().__init__(twin, cancellation)
+        assert isinstance(twin.run, StepRun)
+        self.run = _BlockingSteps(twin.run, cancellation)
 
     def cancellation(self) -> str | None:
         if code := self._twin.cancellation():
@@ -105,9 +125,6 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
 
     async def store_step(self, name: str, value: Content) -> Content:
         return self._run(lambda: self._twin.store_step(name, value))
-
-    async def begin_sleep(self, name: str, duration: float) -> bool:
-        return self._run(lambda: self._twin.begin_sleep(name, duration))
 
 
 class _BlockingChunks(_HandlerBound[Chunks]):
@@ -136,12 +153,19 @@ class IncomingJob(_attempts._JobFields, _Twinned[_attempts.IncomingJob], _Cancel
     sleep = blocking(_attempts.IncomingJob.sleep)
     reply_file = blocking(_attempts.IncomingJob.reply_file)
 
-    def step(self, name: str, work: Callable[[], _T]) -> _T:
-        """Returns the stored value of a step, or calls `work` on this thread and stores its value, which is bytes or a JSON value.
+    @overload
+    def step(self, name: str, work: Callable[[], _T]) -> _T: ...
 
-        Each step needs its own name, also in a loop. The first run also gets the value as it was stored, so a tuple is a list.
-        """
-        return run_here(self._twin.step(name, work))
+    @overload
+    def step(self, name: str, work: Callable[[], object], *, type: builtins.type[_T]) -> _T: ...
+
+    @overload
+    def step(self, name: str, work: Callable[[], object], *, type: object) -> Any: ...
+
+    def step(self, name: str, work: Callable[[], _T], *, type: object = None) -> _T:
+        """Runs a step like `unibus.IncomingJob.step`, and calls `work` on this thread."""
+        value: _T = run_here(self._twin.step(name, work, type=type))
+        return value
 
 
 CallHandler = Callable[[IncomingCall], Payload | Iterator[Payload] | None]
@@ -149,6 +173,9 @@ CallHandler = Callable[[IncomingCall], Payload | Iterator[Payload] | None]
 
 JobHandler = Callable[[IncomingJob], JobPayload | None]
 """A function that returns the result."""
+
+ValueCallHandler = Callable[[IncomingCall], object] | Callable[[IncomingCall, Any], object]
+ValueJobHandler = Callable[[IncomingJob], object] | Callable[[IncomingJob, Any], object]
 
 
 @overload
@@ -159,7 +186,11 @@ def in_thread(handler: CallHandler) -> Callable[[_services.IncomingCall], Awaita
 def in_thread(handler: JobHandler) -> _attempts.JobHandler: ...
 
 
-def in_thread(handler: CallHandler | JobHandler) -> Callable[[Any], Awaitable[JobPayload | None]]:
+@overload
+def in_thread(handler: ValueCallHandler | ValueJobHandler) -> Callable[[Any], Awaitable[object]]: ...
+
+
+def in_thread(handler: Callable[..., object]) -> Callable[[Any], Awaitable[JobPayload | None]]:
     """Wraps a blocking handler for `Room.serve` or `Room.work`. Each run has its own thread, and gets a call or job of `unibus.sync`."""
     if not callable(handler) or inspect.iscoroutinefunction(handler) or inspect.isasyncgenfunction(handler):
         raise TypeError(f"a handler in a thread must be a function that is not declared with `async def`, unlike {handler!r}")
@@ -167,10 +198,12 @@ def in_thread(handler: CallHandler | JobHandler) -> Callable[[Any], Awaitable[Jo
 
 
 class _ThreadHandler(ScopedHandler):
-    def __init__(self, handler: Callable[[Any], object]) -> None:
+    def __init__(self, handler: Callable[..., object]) -> None:
         self._handler = handler
 
-    async def __call__(self, incoming: _services.IncomingCall | _attempts.IncomingJob, scope: Scope = NO_SCOPE) -> JobPayload | None:
+    async def __call__(
+        self, incoming: _services.IncomingCall | _attempts.IncomingJob, scope: Scope = NO_SCOPE, input: object = None
+    ) -> JobPayload | None:
         cancellation = Cancellation()
         given = (
             IncomingCall(incoming, cancellation) if isinstance(incoming, _services.IncomingCall) else IncomingJob(incoming, cancellation)
@@ -178,12 +211,11 @@ class _ThreadHandler(ScopedHandler):
         outcome: concurrent.futures.Future[JobPayload | None] = concurrent.futures.Future()
         outcome.set_running_or_notify_cancel()
         ended = asyncio.wrap_future(outcome)
-        arguments = self._run_thread, given, scope, outcome
+        arguments = self._run_thread, given, scope, input, outcome
         # A pool would keep the program from ending while a handler ignores its cancellation.
         threading.Thread(target=contextvars.copy_context().run, args=arguments, name=f"unibus {given.service}", daemon=True).start()
         try:
             await asyncio.wait([ended])
-            return outcome.result()
         except CancelledError:
             cancellation.request()
             await _keep_slot(ended)
@@ -192,12 +224,19 @@ class _ThreadHandler(ScopedHandler):
             raise
         finally:
             ended.cancel()
+        return outcome.result()
 
-    def _run_thread(self, given: IncomingCall | IncomingJob, scope: Scope, outcome: concurrent.futures.Future[JobPayload | None]) -> None:
+    def _run_thread(
+        self, given: IncomingCall | IncomingJob, scope: Scope, input: object, outcome: concurrent.futures.Future[JobPayload | None]
+    ) -> None:
         this_thread.handler = given._cancellation
         try:
             with scope:
-                result = _wire.sendable(self._answer(given)) if isinstance(given, IncomingCall) else _wire.returnable(self._work(given))
+                result = (
+                    _wire.replyable(self._answer(given, input))
+                    if isinstance(given, IncomingCall)
+                    else _wire.returnable(self._work(given, input))
+                )
                 given._cancellation.check()
             outcome.set_result(result)
         except (SystemExit, KeyboardInterrupt, StopIteration) as error:  # these would end the loop, or never arrive
@@ -207,18 +246,18 @@ class _ThreadHandler(ScopedHandler):
         except BaseException as error:
             outcome.set_exception(error)
 
-    def _answer(self, call: IncomingCall) -> object:
-        reply = self._handler(call)
+    def _answer(self, call: IncomingCall, input: object) -> object:
+        reply = self._handler(call) if input is None else self._handler(call, _typed.parse_input(call.read(), input))
         if not isinstance(reply, Iterator):
             return reply
         with contextlib.closing(reply) if isinstance(reply, Generator) else NO_SCOPE:
             for part in reply:
-                call.send(part)
+                call.send(_wire.replyable(part))
         return None
 
-    def _work(self, job: IncomingJob) -> object:
+    def _work(self, job: IncomingJob, input: object) -> object:
         with _attempts.until_asleep(job):
-            return self._handler(job)
+            return self._handler(job) if input is None else self._handler(job, _typed.parse_input(job.data, input))
         return None
 
 

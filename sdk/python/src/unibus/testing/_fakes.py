@@ -10,12 +10,15 @@ from collections.abc import AsyncIterator, Mapping
 from pathlib import Path
 from types import MappingProxyType
 
-from .. import _wire, in_thread, sync
-from .._attempts import IncomingJob, JobHandler, attach, decode_step, encode_step, run_handler
+from .. import _wire, in_thread
+from .._attempts import IncomingJob, ValueJobHandler, attach, decode_step, encode_step, run_handler
 from .._contents import LOADED_BYTES, RECORD_BYTES
 from .._errors import CallError, UnibusError
-from .._services import CallHandler, IncomingCall, answer
+from .._failures import handler_task
+from .._services import IncomingCall, ValueCallHandler, answer
+from .._steps import StepRun
 from .._values import ABSENT, Content, FileReference, Instance, JobPayload, Payload
+from ..sync import _handlers
 
 _CHUNK_BYTES = 256 << 10
 _ENDPOINT = "UBMGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGMZTGNGPY"
@@ -51,22 +54,22 @@ class FakeCall(IncomingCall):
         """Refuses further parts."""
         self._finished = True
 
-    async def run(self, handler: CallHandler) -> Content:
+    async def run(self, handler: ValueCallHandler, *, input: object = None) -> Content:
         """Runs a handler, and returns its whole reply with the type of the first part. Raises what the handler raises."""
-        if (last := await answer(handler, self)) is not None:
+        if (last := await answer(handler, self, input=input)) is not None:
             await self.send(last)
         return Content(b"".join(part.data for part in self.sent), self.sent[0].type) if self.sent else Content(b"")
 
-    def run_sync(self, handler: sync.CallHandler) -> Content:
+    def run_sync(self, handler: _handlers.ValueCallHandler, *, input: object = None) -> Content:
         """Runs a blocking handler like `run`, from a blocking test."""
-        return asyncio.run(self.run(in_thread(handler)))
+        return asyncio.run(self.run(in_thread(handler), input=input))
 
 
 class _FakeAttempt:
     """Keeps in memory what a queue would store, within the same limits."""
 
     def __init__(self, steps: Mapping[str, object]) -> None:
-        self.asleep = False
+        self.run = StepRun("test", self.begin_sleep)
         self.code: str | None = None
         self.task: asyncio.Task[JobPayload | None] | None = None
         self.steps = {name: encode_step(name, value) for name, value in steps.items()}
@@ -94,7 +97,7 @@ class _FakeAttempt:
     async def store_step(self, name: str, value: Content) -> Content:
         if len(self.steps) >= _MAX_STEPS:
             raise CallError("too-many-steps", f"a job has at most {_MAX_STEPS} steps")
-        return self.steps.setdefault(name, _limited(value))
+        return self.steps.setdefault(name, value)
 
     async def begin_sleep(self, name: str, duration: float) -> bool:
         _wire.millis(duration)  # refuses what is no duration
@@ -169,36 +172,32 @@ class FakeJob(IncomingJob):
         else:
             task.get_loop().call_soon_threadsafe(task.cancel)
 
-    async def run(self, handler: JobHandler) -> Content:
+    async def run(self, handler: ValueJobHandler, *, input: object = None) -> Content:
         """Runs a handler, and returns its result. Raises what the handler raises. After a sleep, it runs the handler again at once."""
         attempt = self._attempt
         while not attempt.code:
-            attempt.asleep, attempt.reply = False, ""
-            attempt.task = asyncio.create_task(run_handler(handler, self))
+            attempt.run, attempt.reply = StepRun("test", attempt.begin_sleep), ""
+            attempt.task = handler_task(run_handler(handler, self, input=input))
             try:
                 result = await attempt.task
-                if not (attempt.asleep or attempt.code):
+                if not (attempt.run.asleep or attempt.code):
                     return _content(attempt.reply if result is None else result)
             except asyncio.CancelledError:
                 if not attempt.code:
                     raise
+            finally:
+                attempt.run = StepRun("test", attempt.begin_sleep)
         code, attempt.code = attempt.code, None
         raise CallError(code, "the attempt was cancelled")
 
-    def run_sync(self, handler: sync.JobHandler) -> Content:
+    def run_sync(self, handler: _handlers.ValueJobHandler, *, input: object = None) -> Content:
         """Runs a blocking handler like `run`, from a blocking test. Any thread may `cancel` it."""
-        return asyncio.run(self.run(in_thread(handler)))
+        return asyncio.run(self.run(in_thread(handler), input=input))
 
 
 async def _chunks(data: bytes) -> AsyncIterator[bytes]:
     for start in range(0, len(data), _CHUNK_BYTES):
         yield data[start : start + _CHUNK_BYTES]
-
-
-def _limited(content: Content) -> Content:
-    if len(content.data) > RECORD_BYTES:
-        raise CallError("too-large", f"the value has {len(content.data)} bytes, more than {RECORD_BYTES}")
-    return content
 
 
 def _content(payload: JobPayload | None) -> Content:

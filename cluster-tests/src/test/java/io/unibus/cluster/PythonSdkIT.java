@@ -21,4 +21,13 @@ final class PythonSdkIT {
         System.out.println(printed);
         assertThat(printed).containsPattern("(?m)^Ran [1-9]").doesNotContain("skipped=");
     }
+
+    /** The pinned Python has pydantic, since the package {@code mcp} needs it. */
+    @Test
+    void modelsOfPydanticAreValues() {
+        String python = SdkTools.pinned("python3").toString();
+
+        assertThat(tools.run(SdkTools.PYTHON, python, "-m", "unittest", "tests.pydantic_values"))
+                .containsPattern("(?m)^Ran [1-9]");
+    }
 }

@@ -9,6 +9,7 @@ import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobRequest;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.StepRun;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.MemberName;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 
 /** A job of the service {@code test} that runs a handler without a node. Set it up before the handler runs. It keeps its steps from one run to the next. */
 public final class FakeJob implements IncomingJob {
@@ -40,6 +42,7 @@ public final class FakeJob implements IncomingJob {
     private Endpoint submitter = Identity.generate(new SecureRandom()).endpoint();
     private MemberName submitterName = MemberName.of("alice");
     private volatile CallPart result = EMPTY;
+    private volatile StepRun stepRun = new StepRun(this);
 
     @GuardedBy("this")
     private final Map<String, CallPart> steps = new LinkedHashMap<>();
@@ -142,6 +145,8 @@ public final class FakeJob implements IncomingJob {
                     if (!isCancelled()) {
                         throw e;
                     }
+                } finally {
+                    stepRun.finish();
                 }
             } while (wake());
             requireRunning();
@@ -154,6 +159,7 @@ public final class FakeJob implements IncomingJob {
     private synchronized void begin() {
         requireRunning();
         result = EMPTY;
+        stepRun = new StepRun(this);
         thread = Optional.of(Thread.currentThread());
     }
 
@@ -167,6 +173,7 @@ public final class FakeJob implements IncomingJob {
         if (cancellation.isPresent()) {
             boolean unused = Thread.interrupted();
         }
+        stepRun = new StepRun(this);
         thread = Optional.empty();
         cancellation = Optional.empty();
         isAsleep = false;
@@ -237,7 +244,17 @@ public final class FakeJob implements IncomingJob {
     }
 
     @Override
-    public synchronized void sleep(String name, Duration duration) {
+    public String step(String name, Callable<String> work) throws Exception {
+        return stepRun.step(name, work);
+    }
+
+    @Override
+    public void sleep(String name, Duration duration) {
+        stepRun.sleep(name, duration);
+    }
+
+    @Override
+    public synchronized void storeSleep(String name, Duration duration) {
         JobRequest unused = options.delay(duration); // a sleep has the range of a delay
         if (findStep(name).isEmpty()) {
             storeStep(name, MessageType.BYTES, new byte[0]);

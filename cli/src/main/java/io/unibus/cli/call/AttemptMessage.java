@@ -22,7 +22,10 @@ public record AttemptMessage(Kind kind, String name, Duration time, byte[] value
     /** The kinds of messages. The last four are responses. */
     public enum Kind {
         PROGRESS,
-        FIND_STEP,
+        /** Names the step from which the following request comes. */
+        INSIDE,
+        /** Begins a step. After the response {@code NO_VALUE}, the connection carries {@code STORE_STEP}, {@code NO_VALUE} or {@code FAIL}. */
+        STEP,
         STORE_STEP,
         SLEEP,
         FAIL,

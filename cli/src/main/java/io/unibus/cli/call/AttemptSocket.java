@@ -7,6 +7,7 @@ import io.unibus.client.call.CallPart;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobFailureException;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.StepRun;
 import io.unibus.gateway.thread.DaemonThreads;
 import io.unibus.protocol.frame.MessageType;
 import java.io.Closeable;
@@ -27,22 +28,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The Unix socket through which a command reaches its attempt at a job, as with {@code unibus job step}. It lies in a directory
- * that only this user can enter. Each connection carries one request. Closed by whoever opened it.
+ * that only this user can enter. Each connection carries one request or one step. Closed by whoever opened it.
  */
 public final class AttemptSocket implements Closeable {
     /** The variable that tells a command the socket's path. */
     public static final String VARIABLE = "JOB_SOCKET";
 
+    /** The variable that tells the command of a step the name of that step, encoded as in a URL. */
+    public static final String STEP_VARIABLE = "JOB_STEP";
+
     private static final Logger log = LoggerFactory.getLogger(AttemptSocket.class);
     private static final AttemptMessage OK = new AttemptMessage(Kind.OK, "", "");
 
     private final IncomingJob job;
+    private final StepRun steps;
     private final Path directory;
     private final ServerSocketChannel listener;
     private final CompletableFuture<RuntimeException> verdict = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
     private AttemptSocket(IncomingJob job, Path directory, ServerSocketChannel listener) {
         this.job = job;
+        this.steps = new StepRun(job);
         this.directory = directory;
         this.listener = listener;
     }
@@ -64,9 +71,18 @@ public final class AttemptSocket implements Closeable {
         return directory.resolve("job");
     }
 
-    /** Returns what the handler must throw, once the command has asked to fail or to sleep. Its processes must then be ended. */
+    /** Returns what the handler must throw, once the command has asked to fail or to sleep. */
     CompletableFuture<RuntimeException> verdict() {
         return verdict;
+    }
+
+    /** Completes when the running steps have finished after the verdict. The processes must then be ended. */
+    CompletableFuture<Boolean> over() {
+        return over;
+    }
+
+    void finishSteps() {
+        steps.finish();
     }
 
     private void accept() {
@@ -86,20 +102,27 @@ public final class AttemptSocket implements Closeable {
 
     private void respond(SocketChannel connection) {
         try (connection) {
-            try {
-                responseTo(AttemptMessage.readFrom(connection)).writeTo(connection);
-            } catch (JobFailureException | JobSleepException e) {
-                verdict.complete(e);
-                connection.read(ByteBuffer.allocate(1)); // holds the script at this line until it is ended
-            }
+            AttemptMessage first = AttemptMessage.readFrom(connection);
+            boolean isInside = first.kind() == Kind.INSIDE;
+            AttemptMessage request = isInside ? AttemptMessage.readFrom(connection) : first;
+            steps.inside(isInside ? first.name() : "", () -> responseTo(request, connection))
+                    .writeTo(connection);
         } catch (IOException e) {
             log.debug("a command has left its request", e);
+        } catch (Exception e) {
+            log.error("the request of a command has failed unexpectedly", e);
         }
     }
 
-    private AttemptMessage responseTo(AttemptMessage request) {
+    private AttemptMessage responseTo(AttemptMessage request, SocketChannel connection) throws Exception {
         try {
-            return perform(request);
+            return perform(request, connection);
+        } catch (JobFailureException | JobSleepException e) {
+            verdict.complete(e);
+            steps.finish();
+            over.complete(true);
+            connection.read(ByteBuffer.allocate(1)); // holds the script at this line until it is ended
+            throw new IOException("the attempt has ended", e);
         } catch (IllegalArgumentException e) {
             return new AttemptMessage(Kind.MALFORMED, "", String.valueOf(e.getMessage()));
         } catch (ClientException | IllegalStateException e) {
@@ -108,25 +131,32 @@ public final class AttemptSocket implements Closeable {
         }
     }
 
-    private AttemptMessage perform(AttemptMessage request) {
+    private AttemptMessage perform(AttemptMessage request, SocketChannel connection) throws Exception {
         return switch (request.kind()) {
             case PROGRESS -> {
                 job.progress(request.text());
                 yield OK;
             }
             case SLEEP -> {
-                job.sleep(request.name(), request.time());
+                steps.sleep(request.name(), request.time());
                 yield OK;
             }
-            case FIND_STEP ->
-                job.findStep(request.name())
-                        .map(AttemptSocket::valueOf)
-                        .orElseGet(() -> new AttemptMessage(Kind.NO_VALUE, "", ""));
-            case STORE_STEP -> valueOf(job.storeStep(request.name(), MessageType.BYTES, request.value()));
+            case STEP -> valueOf(steps.step(request.name(), MessageType.BYTES, () -> outputFrom(connection)));
             case FAIL -> throw JobFailureException.permanent(request.name(), request.text());
             case RETRY_AFTER -> throw JobFailureException.retryAfter(request.time(), request.name(), request.text());
-            case OK, NO_VALUE, MALFORMED, ERROR ->
+            case INSIDE, STORE_STEP, OK, NO_VALUE, MALFORMED, ERROR ->
                 throw new IllegalArgumentException(request.kind() + " is no request");
+        };
+    }
+
+    /** Lets the other side run the command of a step, and returns its output. */
+    private static byte[] outputFrom(SocketChannel connection) throws IOException {
+        new AttemptMessage(Kind.NO_VALUE, "", "").writeTo(connection);
+        AttemptMessage end = AttemptMessage.readFrom(connection);
+        return switch (end.kind()) {
+            case STORE_STEP -> end.value();
+            case FAIL -> throw JobFailureException.permanent(end.name(), end.text());
+            default -> throw new CallException(CallException.FAILED, "the command of the step has failed");
         };
     }
 

@@ -112,11 +112,14 @@ final class BackendHandler {
     }
 
     /** Returns a failure without details of this machine. */
-    private static CallException forSubmitter(Exception failure) {
+    private static ClientException forSubmitter(Exception failure) {
+        if ((failure instanceof IOException ? failure.getCause() : failure) instanceof ClientException own) {
+            return own; // the client words it
+        }
         String text = failure instanceof BackendDownException
                 ? String.valueOf(failure.getMessage())
                 : failure.getClass().getName();
-        return failure instanceof CallException call ? call : new CallException(CallException.FAILED, text);
+        return new CallException(CallException.FAILED, text);
     }
 
     /** Sets the result. Tries again while the backend is down, until the timeout is over or the stop begins. */

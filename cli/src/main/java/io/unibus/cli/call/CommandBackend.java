@@ -1,5 +1,6 @@
 package io.unibus.cli.call;
 
+import io.unibus.cli.terminal.ErrorTail;
 import io.unibus.client.CallException;
 import io.unibus.client.job.IncomingJob;
 import io.unibus.gateway.thread.DaemonThreads;
@@ -7,6 +8,7 @@ import io.unibus.protocol.chain.MemberName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -26,20 +28,22 @@ import org.slf4j.LoggerFactory;
 final class CommandBackend implements ServiceBackend {
     private static final Logger log = LoggerFactory.getLogger(CommandBackend.class);
     private static final int PIECE_BYTES = 64 * 1024;
-    private static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(10);
-    private static final Pattern TASK_VARIABLE =
-            Pattern.compile("CALL_HEADER_.*|JOB_ID|JOB_ATTEMPT|" + AttemptSocket.VARIABLE);
+    static final Duration OUTPUT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Pattern TASK_VARIABLE = Pattern.compile(
+            "CALL_HEADER_.*|JOB_ID|JOB_ATTEMPT|" + AttemptSocket.VARIABLE + "|" + AttemptSocket.STEP_VARIABLE);
 
     private final List<String> words;
     private final Duration outputTimeout;
+    private final boolean hasErrorDetails;
     private final Set<ProcessTree> running = ConcurrentHashMap.newKeySet();
 
     CommandBackend(List<String> words) {
-        this(words, OUTPUT_TIMEOUT);
+        this(words, OUTPUT_TIMEOUT, false);
     }
 
     /** @param outputTimeout limits the wait for the end of the output after the command has exited */
-    CommandBackend(List<String> words, Duration outputTimeout) {
+    CommandBackend(List<String> words, Duration outputTimeout, boolean hasErrorDetails) {
+        this.hasErrorDetails = hasErrorDetails;
         this.words = List.copyOf(words);
         this.outputTimeout = outputTimeout;
     }
@@ -64,32 +68,44 @@ final class CommandBackend implements ServiceBackend {
 
     private void runProcess(ServiceTask task, Optional<AttemptSocket> socket, OutputStream reply)
             throws IOException, InterruptedException {
-        try (OutputPipe pipe = openPipe()) {
-            ProcessTree tree = start(task, socket, pipe);
-            var unused = socket.map(open -> open.verdict().thenRun(tree::end));
+        try (OutputPipe pipe = openPipe();
+                OutputPipe errors = hasErrorDetails ? openPipe() : null) {
+            ProcessTree tree = start(task, socket, pipe, errors == null ? Redirect.INHERIT : errors.sink());
+            var unused = socket.map(open -> open.over().thenRun(tree::end));
             running.add(tree);
             try (tree) {
                 pipe.detach();
+                ErrorTail tail = new ErrorTail();
+                if (errors != null) {
+                    errors.detach();
+                    tail.follow(errors.source());
+                }
+                Runnable finishSteps = () -> socket.ifPresent(AttemptSocket::finishSteps);
                 CompletableFuture<IOException> bodyFailure = new CompletableFuture<>();
                 // A call that loses its body is cancelled anyway. The command of a job would wait for ever.
                 var unusedToo = task.job().map(job -> bodyFailure.thenRun(tree::end));
                 DaemonThreads.start(
                         "serve-input", () -> feed(task.body(), tree.command().getOutputStream(), bodyFailure));
-                boolean isComplete = new CommandOutput(tree, pipe.source(), outputTimeout).copyTo(reply);
+                boolean isComplete = new CommandOutput(tree, pipe.source(), outputTimeout, finishSteps).copyTo(reply);
                 int exitCode = tree.command().waitFor();
+                finishSteps.run();
+                if (Thread.interrupted()) {
+                    throw new InterruptedException();
+                }
                 if (bodyFailure.isDone()) {
                     throw bodyFailure.join();
                 }
-                requireSuccess(exitCode, isComplete);
+                requireSuccess(exitCode, isComplete, tail.awaitLines());
             } finally {
                 running.remove(tree);
             }
         }
     }
 
-    private static void requireSuccess(int exitCode, boolean isComplete) {
+    private static void requireSuccess(int exitCode, boolean isComplete, String errorLines) {
         if (exitCode != 0) {
-            throw new CallException(CallException.FAILED, "the command has ended with exit code " + exitCode);
+            throw new CallException(
+                    CallException.FAILED, "the command has ended with exit code " + exitCode + errorLines);
         }
         if (!isComplete) {
             throw new CallException(
@@ -115,10 +131,11 @@ final class CommandBackend implements ServiceBackend {
         }
     }
 
-    private ProcessTree start(ServiceTask task, Optional<AttemptSocket> socket, OutputPipe pipe)
+    private ProcessTree start(ServiceTask task, Optional<AttemptSocket> socket, OutputPipe pipe, Redirect errors)
             throws BackendDownException {
         try {
-            return ProcessTree.startUntilClosed(words, environment -> describe(task, socket, environment), pipe.sink());
+            return ProcessTree.startUntilClosed(
+                    words, environment -> describe(task, socket, environment), pipe.sink(), errors);
         } catch (IOException e) {
             throw new BackendDownException("the worker cannot start its command", e);
         }

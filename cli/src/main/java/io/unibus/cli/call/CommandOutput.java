@@ -25,13 +25,15 @@ final class CommandOutput {
     private final ProcessTree tree;
     private final ReadableByteChannel pipe;
     private final Duration timeout;
+    private final Runnable beforeEnd;
     private final BlockingQueue<ByteBuffer> pieces = new ArrayBlockingQueue<>(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean isAwaitingOutput;
     private volatile boolean isComplete;
 
     /** @param timeout limits the sum of all waits for output after the exit; waits for the caller do not count */
-    CommandOutput(ProcessTree tree, ReadableByteChannel pipe, Duration timeout) {
+    CommandOutput(ProcessTree tree, ReadableByteChannel pipe, Duration timeout, Runnable beforeEnd) {
+        this.beforeEnd = beforeEnd;
         this.tree = tree;
         this.pipe = pipe;
         this.timeout = timeout;
@@ -84,6 +86,10 @@ final class CommandOutput {
             long polls = timeout.dividedBy(POLL);
             while (polls > 0 && !ended.await(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
                 polls -= isAwaitingOutput ? 1 : 0;
+            }
+            beforeEnd.run();
+            if (Thread.currentThread().isInterrupted()) {
+                return;
             }
             tree.end();
             pipe.close(); // a writer may have escaped the tree

@@ -56,19 +56,20 @@ public final class ProcessTree implements AutoCloseable {
      * @param environment changes the variables that it inherits
      */
     public static ProcessTree start(List<String> words, Consumer<Map<String, String>> environment) throws IOException {
-        ProcessTree tree = startUntilClosed(words, environment, Redirect.PIPE);
+        ProcessTree tree = startUntilClosed(words, environment, Redirect.PIPE, Redirect.INHERIT);
         var unused = tree.command.onExit().thenRun(tree::end);
         return tree;
     }
 
     /** Starts a command as {@link #start} does, but lets its other processes go on after its exit. */
-    static ProcessTree startUntilClosed(List<String> words, Consumer<Map<String, String>> environment, Redirect output)
+    static ProcessTree startUntilClosed(
+            List<String> words, Consumer<Map<String, String>> environment, Redirect output, Redirect errors)
             throws IOException {
         if (findProgram(words.get(0)).isEmpty()) { // setsid would start, and turn this into an exit code
             throw new NoSuchFileException(words.get(0), null, "there is no such program that you may run");
         }
         String mark = "CALL_TREE_" + UUID.randomUUID().toString().replace("-", "");
-        ProcessBuilder builder = inNewSession(words).redirectOutput(output).redirectError(Redirect.INHERIT);
+        ProcessBuilder builder = inNewSession(words).redirectOutput(output).redirectError(errors);
         UserLocale.restoreIn(builder.environment());
         environment.accept(builder.environment());
         builder.environment().put(mark, "1");

@@ -103,6 +103,12 @@ public final class ServeCommand extends BusRoomCommand {
     private boolean dropOldResults;
 
     @Option(
+            names = "--error-details",
+            description =
+                    "With --jobs: store the end of the standard error of a failed COMMAND. All members can read it.")
+    private boolean errorDetails;
+
+    @Option(
             names = "--description",
             paramLabel = "TEXT",
             description = "A description that members see in `unibus who`.")
@@ -159,11 +165,14 @@ public final class ServeCommand extends BusRoomCommand {
         if (command.isEmpty() == (http == null)) {
             throw new ParameterException(spec.commandLine(), "say what answers: either -- COMMAND or --http URL");
         }
+        if (errorDetails && (!jobs || http != null)) {
+            throw new ParameterException(spec.commandLine(), "--error-details needs --jobs and a COMMAND");
+        }
         if (http != null) {
             return new HttpBackend(http);
         }
         requireProgram(command.get(0));
-        return new CommandBackend(command);
+        return new CommandBackend(command, CommandBackend.OUTPUT_TIMEOUT, errorDetails);
     }
 
     /** Serves until a signal comes or the room is lost. */

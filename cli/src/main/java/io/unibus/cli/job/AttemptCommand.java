@@ -10,10 +10,13 @@ import io.unibus.cli.program.FatalException;
 import io.unibus.cli.terminal.PrintableText;
 import io.unibus.client.CallException;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -24,6 +27,11 @@ import picocli.CommandLine.Parameters;
 abstract class AttemptCommand extends BaseCommand {
     /** Sends a request, and waits for the response or for the end of the attempt. */
     final AttemptMessage ask(AttemptMessage request) {
+        return ask(request, () -> request);
+    }
+
+    /** Sends a request, and after the response {@code NO_VALUE} a second one. */
+    final AttemptMessage ask(AttemptMessage request, Supplier<AttemptMessage> second) {
         String socket = System.getenv(AttemptSocket.VARIABLE);
         if (socket == null || socket.isEmpty()) {
             throw new ParameterException(
@@ -32,8 +40,16 @@ abstract class AttemptCommand extends BaseCommand {
                             + AttemptSocket.VARIABLE + " is not set");
         }
         try (SocketChannel serve = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+            String step = System.getenv(AttemptSocket.STEP_VARIABLE);
+            if (step != null) {
+                new AttemptMessage(Kind.INSIDE, URLDecoder.decode(step, StandardCharsets.UTF_8), "").writeTo(serve);
+            }
             request.writeTo(serve);
             AttemptMessage response = AttemptMessage.readFrom(serve);
+            if (response.kind() == Kind.NO_VALUE) {
+                second.get().writeTo(serve);
+                response = AttemptMessage.readFrom(serve);
+            }
             return switch (response.kind()) {
                 case MALFORMED -> throw new FatalException(ExitCode.USAGE, PrintableText.of(response.text()));
                 case ERROR -> throw new CallException(response.name(), response.text());
@@ -43,7 +59,7 @@ abstract class AttemptCommand extends BaseCommand {
             throw new FatalException(
                     ExitCode.UNAVAILABLE,
                     "`unibus serve` does not respond at " + socket
-                            + ": the attempt has ended, or belongs to another user (" + e + ")",
+                            + ": the attempt has ended, or belongs to another user or version of unibus (" + e + ")",
                     e);
         }
     }
@@ -79,7 +95,7 @@ abstract class AttemptCommand extends BaseCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "NAME",
-                description = "A name that no other step or sleep of the job has.")
+                description = "The name of the sleep. Each further use is a new sleep.")
         private String name = "";
 
         @Parameters(

@@ -82,11 +82,12 @@ final class JobShowCommand extends JobRoomCommand {
         job.ended().ifPresent(ended -> table.row("ENDED", JobCells.time(ended)));
         job.progress().ifPresent(progress -> table.row("PROGRESS", progress));
         job.steps().forEach(step -> table.row("STEP", step));
-        job.errors()
-                .forEach(error -> table.row(
-                        "ATTEMPT " + error.attempt(),
-                        JobCells.time(error.time()) + " " + error.code()
-                                + (error.text().isEmpty() ? "" : ": " + error.text())));
+        for (var error : job.errors()) {
+            String first =
+                    error.text().lines().findFirst().map(line -> ": " + line).orElse("");
+            table.row("ATTEMPT " + error.attempt(), JobCells.time(error.time()) + " " + error.code() + first);
+            error.text().lines().skip(1).forEach(line -> table.row("", line));
+        }
         return table;
     }
 }

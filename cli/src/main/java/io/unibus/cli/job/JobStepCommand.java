@@ -2,6 +2,7 @@ package io.unibus.cli.job;
 
 import io.unibus.cli.call.AttemptMessage;
 import io.unibus.cli.call.AttemptMessage.Kind;
+import io.unibus.cli.call.AttemptSocket;
 import io.unibus.cli.call.OutputPipe;
 import io.unibus.cli.call.ReplyPrinter;
 import io.unibus.cli.program.ChildPrograms;
@@ -12,7 +13,9 @@ import io.unibus.cli.terminal.UserLocale;
 import io.unibus.client.CallException;
 import io.unibus.client.job.JobRequest;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"", "Examples:", "  unibus job step draft -- ./ask-model.sh > draft.txt"})
 final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator {
-    @Parameters(index = "0", paramLabel = "NAME", description = "A name that no other step or sleep of the job has.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the step. Each further use is a new step.")
     private String name = "";
 
     @Parameters(
@@ -44,34 +47,35 @@ final class JobStepCommand extends AttemptCommand implements IExitCodeGenerator 
 
     @Override
     public void run() {
-        AttemptMessage stored = ask(new AttemptMessage(Kind.FIND_STEP, name, ""));
-        if (stored.kind() == Kind.NO_VALUE) {
-            byte[] output = runCommand();
-            if (exitCode != 0) {
-                return;
+        try {
+            ReplyPrinter.printWhole(ask(new AttemptMessage(Kind.STEP, name, ""), this::runCommand)
+                    .value());
+        } catch (CallException e) {
+            if (exitCode == 0) { // otherwise it only confirms that the name is free again
+                throw e;
             }
-            stored = ask(new AttemptMessage(Kind.STORE_STEP, name, Duration.ZERO, output));
         }
-        ReplyPrinter.printWhole(stored.value());
     }
 
-    /** Returns the output, and notes the exit code. The processes belong to the attempt, so {@code serve} ends them with it. */
-    private byte[] runCommand() {
+    /** Returns the outcome, and notes the exit code. The processes belong to the attempt, so {@code serve} ends them with it. */
+    private AttemptMessage runCommand() {
         try (OutputPipe pipe = OutputPipe.open()) {
             ProcessBuilder builder = ChildPrograms.builder(command).inheritIO().redirectOutput(pipe.sink());
             UserLocale.restoreIn(builder.environment());
+            builder.environment().put(AttemptSocket.STEP_VARIABLE, URLEncoder.encode(name, StandardCharsets.UTF_8));
             Process process = builder.start();
             pipe.detach();
             byte[] output = Channels.newInputStream(pipe.source()).readNBytes(JobRequest.MAX_BYTES + 1);
             if (output.length > JobRequest.MAX_BYTES) {
                 process.destroyForcibly();
-                throw new CallException(
+                return new AttemptMessage(
+                        Kind.FAIL,
                         CallException.TOO_LARGE,
                         "the value of a step has at most " + JobRequest.MAX_BYTES
                                 + " bytes: print a place to fetch it from");
             }
             exitCode = process.waitFor();
-            return output;
+            return new AttemptMessage(exitCode == 0 ? Kind.STORE_STEP : Kind.NO_VALUE, name, Duration.ZERO, output);
         } catch (IOException e) {
             throw new FatalException(
                     ExitCode.UNEXPECTED, PrintableText.of("step " + name + " has failed: " + e.getMessage()), e);

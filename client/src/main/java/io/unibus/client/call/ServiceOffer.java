@@ -35,6 +35,7 @@ public final class ServiceOffer {
     private final Optional<StartRate> rateLimit;
     private final OptionalLong bufferLimit;
     private final boolean dropsOldResults;
+    private final boolean hasErrorDetails;
 
     private ServiceOffer(
             String name,
@@ -43,7 +44,8 @@ public final class ServiceOffer {
             Set<Endpoint> allowed,
             Optional<StartRate> rateLimit,
             OptionalLong bufferLimit,
-            boolean dropsOldResults) {
+            boolean dropsOldResults,
+            boolean hasErrorDetails) {
         this.name = MessageLimits.requireService(name);
         this.description = MessageLimits.requireDescription(description);
         this.concurrency = MessageLimits.requireCapacity(concurrency);
@@ -51,6 +53,7 @@ public final class ServiceOffer {
         this.rateLimit = rateLimit;
         this.bufferLimit = bufferLimit;
         this.dropsOldResults = dropsOldResults;
+        this.hasErrorDetails = hasErrorDetails;
     }
 
     /**
@@ -60,17 +63,20 @@ public final class ServiceOffer {
      * @throws MalformedException when it has another form, as do the options when their value is out of range
      */
     public static ServiceOffer named(String name) {
-        return new ServiceOffer(name, "", DEFAULT_CONCURRENCY, Set.of(), Optional.empty(), OptionalLong.empty(), false);
+        return new ServiceOffer(
+                name, "", DEFAULT_CONCURRENCY, Set.of(), Optional.empty(), OptionalLong.empty(), false, false);
     }
 
     /** Sets what members see beside the name, at most 256 characters. */
     public ServiceOffer description(String text) {
-        return new ServiceOffer(name, text, concurrency, allowed, rateLimit, bufferLimit, dropsOldResults);
+        return new ServiceOffer(
+                name, text, concurrency, allowed, rateLimit, bufferLimit, dropsOldResults, hasErrorDetails);
     }
 
     /** Sets the number of handlers that run at once, from 1 to 1,024. A further call goes to another worker, or is {@code busy}. */
     public ServiceOffer concurrency(int handlers) {
-        return new ServiceOffer(name, description, handlers, allowed, rateLimit, bufferLimit, dropsOldResults);
+        return new ServiceOffer(
+                name, description, handlers, allowed, rateLimit, bufferLimit, dropsOldResults, hasErrorDetails);
     }
 
     /**
@@ -84,7 +90,14 @@ public final class ServiceOffer {
                     "name at least one caller, or leave out allow(...) to serve all members");
         }
         return new ServiceOffer(
-                name, description, concurrency, Set.copyOf(List.of(callers)), rateLimit, bufferLimit, dropsOldResults);
+                name,
+                description,
+                concurrency,
+                Set.copyOf(List.of(callers)),
+                rateLimit,
+                bufferLimit,
+                dropsOldResults,
+                hasErrorDetails);
     }
 
     /**
@@ -99,7 +112,8 @@ public final class ServiceOffer {
                 allowed,
                 Optional.of(new StartRate(starts, period)),
                 bufferLimit,
-                dropsOldResults);
+                dropsOldResults,
+                hasErrorDetails);
     }
 
     public Optional<StartRate> rateLimit() {
@@ -111,11 +125,25 @@ public final class ServiceOffer {
      * waits for space. It affects only the jobs of a queue.
      */
     public ServiceOffer dropOldResults(boolean drops) {
-        return new ServiceOffer(name, description, concurrency, allowed, rateLimit, bufferLimit, drops);
+        return new ServiceOffer(
+                name, description, concurrency, allowed, rateLimit, bufferLimit, drops, hasErrorDetails);
     }
 
     public boolean dropsOldResults() {
         return dropsOldResults;
+    }
+
+    /**
+     * Stores the message and the innermost frames of an exception that fails a job. All members can read them, so by default only its
+     * class is stored. It is not for calls.
+     */
+    public ServiceOffer errorDetails(boolean stores) {
+        return new ServiceOffer(
+                name, description, concurrency, allowed, rateLimit, bufferLimit, dropsOldResults, stores);
+    }
+
+    public boolean hasErrorDetails() {
+        return hasErrorDetails;
     }
 
     /**
@@ -130,7 +158,14 @@ public final class ServiceOffer {
                     "the buffer limit must be at least 4 MiB, or single calls would exceed it");
         }
         return new ServiceOffer(
-                name, description, concurrency, allowed, rateLimit, OptionalLong.of(bytes), dropsOldResults);
+                name,
+                description,
+                concurrency,
+                allowed,
+                rateLimit,
+                OptionalLong.of(bytes),
+                dropsOldResults,
+                hasErrorDetails);
     }
 
     public OptionalLong bufferLimit() {

@@ -108,8 +108,10 @@ public interface IncomingJob {
     }
 
     /**
-     * Returns the stored value of a step, or runs the work and stores its value. Each step of a job needs a name of its own, also
-     * in a loop. If the worker dies before the value is stored, the work runs again.
+     * Returns the stored value of a step, or runs the work and stores its value. Each further use of a name in one run of the
+     * handler is a new step, unless the last one has thrown. If the worker dies before the value is stored, the work runs again.
+     *
+     * @throws JobFailureException {@code step-overlap} while another use of the name runs; {@code invalid-value} for null
      */
     default String step(String name, Callable<String> work) throws Exception {
         Optional<CallPart> stored = findStep(name);
@@ -140,11 +142,21 @@ public interface IncomingJob {
 
     /**
      * Frees the worker for a time, at no cost of an attempt. After that time the handler runs again from its beginning, and this
-     * method returns. So put the work before it into steps. A sleep is a step too, and needs a name of its own.
+     * method returns. So put the work before it into steps. A sleep is named like a step. Running steps finish first.
      *
      * @throws JobSleepException to end the handler
      */
     default void sleep(String name, Duration duration) {
+        storeSleep(name, duration);
+    }
+
+    /** Sleeps under exactly this name, as {@link #storeStep} stores a step. It waits for no other step. */
+    default void storeSleep(String name, Duration duration) {
         throw QueueLimits.needsQueue("sleeps");
+    }
+
+    /** Runs a wait that does not count towards the job's time limit, such as for another process to start the real handler. */
+    default <T> T untimed(Callable<T> wait) throws Exception {
+        return wait.call();
     }
 }

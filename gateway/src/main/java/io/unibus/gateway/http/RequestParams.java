@@ -109,7 +109,8 @@ final class RequestParams {
         if (name.matches(".*_ms|limit|concurrency|attempts|seq|priority|rate_starts") && value.matches("-?\\d{1,18}")) {
             return Json.of(Long.parseLong(value));
         }
-        if (name.matches("all|drop_old_results|two_way|half_close|idempotent|wait|permanent|takes_files|confirms_end")
+        if (name.matches(
+                        "all|drop_old_results|two_way|half_close|idempotent|wait|permanent|takes_files|confirms_start|confirms_end")
                 && value.matches("true|false|")) {
             return Json.of(!value.equals("false"));
         }

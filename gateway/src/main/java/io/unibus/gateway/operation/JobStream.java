@@ -3,6 +3,7 @@ package io.unibus.gateway.operation;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
 import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobRequest;
 import io.unibus.gateway.json.Json;
 import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.HandlerError;
@@ -23,6 +24,8 @@ final class JobStream implements PartSink {
     private final IncomingJob job;
     private final OpenRequest service;
     private final OpenRequest stream;
+    private final Optional<StartWatch> starts;
+    private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
     /** The last action of the client's handler, known once the program's handler has ended. */
     private final CompletableFuture<Runnable> outcome = new CompletableFuture<>();
@@ -30,8 +33,12 @@ final class JobStream implements PartSink {
     @GuardedBy("this")
     private boolean hasToldCancellation;
 
-    /** @param service the request of {@code work} */
-    JobStream(OpenRequest service, IncomingJob job) {
+    /**
+     * @param service the request of {@code work}
+     * @param starts is present if the program reports the start of each handler
+     */
+    JobStream(OpenRequest service, IncomingJob job, Optional<StartWatch> starts) {
+        this.starts = starts;
         this.job = job;
         this.service = service;
         this.stream = service.session().incoming(this);
@@ -46,11 +53,18 @@ final class JobStream implements PartSink {
     void run(Item item, Runnable withdraw, Duration timeout) {
         stream.onCutShort(() -> outcome.complete(unfinished(withdraw)));
         try {
-            if (IncomingStream.announce(service, stream, item.value(), item.bytes())) {
-                outcome.get().run();
-            } else {
+            if (!IncomingStream.announce(service, stream, item.value(), item.bytes())) {
                 withdraw.run();
                 job.handBack();
+            } else if (starts.isEmpty() || awaitStart(starts.get())) {
+                outcome.get().run();
+            } else {
+                GatewayException.LOG.log(
+                        System.Logger.Level.WARNING,
+                        "job {0} is handed back, since the program does not start its handler: something blocks its event loop",
+                        job.id());
+                job.handBack();
+                awaitStop(timeout);
             }
         } catch (InterruptedException e) {
             awaitStop(timeout);
@@ -61,6 +75,25 @@ final class JobStream implements PartSink {
         }
     }
 
+    /** Returns false if the program is stuck. */
+    private boolean awaitStart(StartWatch watch) throws InterruptedException, ExecutionException {
+        var unused = outcome.thenRun(watch::noteLife);
+        boolean needsDownload = job.content().size() > JobRequest.MAX_BYTES;
+        try {
+            return job.untimed(() -> watch.await(CompletableFuture.anyOf(started, outcome), needsDownload));
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new ExecutionException(e);
+        }
+    }
+
+    /** Takes the program's word that its handler begins now. */
+    void started() {
+        started.complete(true);
+        starts.ifPresent(StartWatch::noteLife);
+    }
+
     /** Decides what becomes of a job without an answer. A service that ends is closed first, or it would take the job again. */
     private Runnable unfinished(Runnable withdraw) {
         boolean isOrderly = service.isCancelled() || service.gateway().jobs().isStopping();
@@ -69,7 +102,7 @@ final class JobStream implements PartSink {
         }
         return () -> {
             withdraw.run();
-            if (isOrderly) {
+            if (isOrderly || (starts.isPresent() && !started.isDone())) {
                 job.handBack();
             } else {
                 job.giveUp();

@@ -65,6 +65,7 @@ public final class Operations {
             plain("schedules.list", JobOperations::schedules),
             plain("schedules.remove", JobOperations::unschedule),
             entry("work", Kind.STREAM, Place.REGISTRY, WorkOperations::work),
+            entry("started", Kind.SHORT, Place.AT_ONCE, WorkOperations::started),
             entry("progress", Kind.SHORT, Place.AT_ONCE, WorkOperations.onJob(WorkOperations::progress)),
             step("steps.find", WorkOperations::findStep),
             step("steps.store", WorkOperations::storeStep),

@@ -35,6 +35,9 @@ final class WorkOperations {
         JobQueue jobs = request.roomUntilItEnds(params).jobs();
         Duration unconfirmed = jobs.isQueue() ? UNCONFIRMED_STOP : Duration.ZERO;
         Duration timeout = confirmsEnd ? Params.LONGEST : unconfirmed;
+        Optional<StartWatch> starts = params.bool("confirms_start").orElse(false) && jobs.isQueue()
+                ? Optional.of(new StartWatch(StartWatch.PATIENCE))
+                : Optional.empty();
         RunningJobs running = request.gateway().jobs();
         CompletableFuture<ServiceHandle> offered = new CompletableFuture<>(); // a handler may begin before work returns
         Runnable withdraw = () -> offered.join().close();
@@ -43,7 +46,7 @@ final class WorkOperations {
                     offer,
                     job -> running.run(() -> {
                         Item item = JobViews.incoming(job, takesFiles);
-                        new JobStream(request, job).run(item, withdraw, timeout);
+                        new JobStream(request, job, starts).run(item, withdraw, timeout);
                     }));
             offered.complete(service);
             running.add(service);
@@ -76,6 +79,11 @@ final class WorkOperations {
                 }));
     }
 
+    static void started(OpenRequest request, JsonMap params) {
+        streamOf(request, params).started();
+        request.succeed(Json.object());
+    }
+
     static JsonMap progress(IncomingJob job, JsonMap params) {
         job.progress(params.requiredText("text"));
         return Json.object();
@@ -95,7 +103,7 @@ final class WorkOperations {
 
     static JsonMap sleep(IncomingJob job, JsonMap params) {
         try {
-            job.sleep(params.requiredText("name"), Duration.ofMillis(params.requiredInteger("duration_ms")));
+            job.storeSleep(params.requiredText("name"), Duration.ofMillis(params.requiredInteger("duration_ms")));
             return Json.object().with("asleep", false);
         } catch (JobSleepException e) {
             return Json.object().with("asleep", true);

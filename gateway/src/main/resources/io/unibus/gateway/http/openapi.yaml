@@ -403,6 +403,7 @@ paths:
         - $ref: "#/components/parameters/concurrency"
         - $ref: "#/components/parameters/allow"
         - $ref: "#/components/parameters/drop_old_results"
+        - $ref: "#/components/parameters/confirms_start"
         - $ref: "#/components/parameters/rate_starts"
         - $ref: "#/components/parameters/rate_period_ms"
         - $ref: "#/components/parameters/confirms_end"
@@ -528,6 +529,17 @@ paths:
         "200":
           description: Done.
           content: {application/json: {schema: {$ref: "#/components/schemas/Change"}}}
+        default: {$ref: "#/components/responses/Problem"}
+  /streams/{stream}/started:
+    post:
+      operationId: started
+      summary: Report that the handler of an incoming job begins
+      parameters:
+        - $ref: "#/components/parameters/stream"
+      responses:
+        "200":
+          description: Done.
+          content: {application/json: {schema: {$ref: "#/components/schemas/Empty"}}}
         default: {$ref: "#/components/responses/Problem"}
   /streams/{stream}/progress:
     post:
@@ -780,6 +792,7 @@ components:
     drop_old_results: {name: drop_old_results, in: query, schema: {type: boolean}, description: "Lets a large result that finds no space displace the oldest ones."}
     rate_starts: {name: rate_starts, in: query, schema: {type: integer, format: int64}, description: "The jobs that all workers together may start within `rate_period_ms`. Needs a queue."}
     rate_period_ms: {name: rate_period_ms, in: query, schema: {type: integer, format: int64}, description: "The period of `rate_starts`."}
+    confirms_start: {name: confirms_start, in: query, schema: {type: boolean}, description: "Promises to report the start of each handler. A time limit counts from then."}
     confirms_end: {name: confirms_end, in: query, schema: {type: boolean}, description: "Promises to finish or delete the stream of a cancelled call or job when its handler has ended. Its slot is taken until then."}
     duration_ms: {name: duration_ms, in: query, required: true, schema: {type: integer, format: int64}, description: "How long the job sleeps."}
     permanent: {name: permanent, in: query, schema: {type: boolean}, description: "Fails the job for good."}

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.sun.net.httpserver.HttpServer;
 import io.unibus.client.CallException;
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.job.JobDetails.AttemptError;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobQueue;
@@ -86,6 +87,43 @@ final class QueueBackendsIT {
         assertThat(job.details().progress()).contains("nearly done");
         assertThat(Path.of(Files.readString(directory.resolve("socket"))).getParent())
                 .doesNotExist();
+    }
+
+    @Test
+    void repeatedStepOfAScriptFinishesAfterItsExit() {
+        JobHandle job = jobs.submit(script("beside", """
+            unibus job step pay -- true
+            unibus job step pay -- sh -c 'touch begun; while kill -0 $0; do sleep 0.1; done' $$ >/dev/null 2>&1 &
+            until [ -e begun ]; do sleep 0.1; done
+            exit 3
+            """).attempts(1));
+
+        assertFails(job, "failed");
+        assertThat(job.details().steps()).containsExactly("pay", "pay ↻2");
+    }
+
+    @Test
+    void stepThatIsTooLargeFailsPermanently() {
+        JobHandle job = jobs.submit(script("huge", "unibus job step a -- head -c 1000000 /dev/zero"));
+
+        assertFails(job, "too-large");
+        assertThat(job.details().errors()).hasSize(1);
+    }
+
+    @Test
+    void workerChoosesToStoreDetails() {
+        List<String> words = List.of("sh", "-c", "echo no such page >&2; exit 3");
+        JobHandle script =
+                jobs.submit(work("open", new CommandBackend(words, SOON, true)).attempts(1));
+        jobs.work(
+                ServiceOffer.named("parse").errorDetails(true),
+                job -> job.reply(job.step("a", () -> "" + Integer.parseInt(job.text()))));
+        JobHandle java = jobs.submit(JobRequest.to("parse").text("seven").attempts(1));
+
+        assertFails(script, "failed");
+        assertFails(java, "failed");
+        assertThat(script.details().errors().get(0).text()).endsWith("exit code 3\nno such page");
+        assertThat(java.details().errors().get(0).text()).contains("NumberFormatException", "seven", "QueueBackendsIT");
     }
 
     @Test

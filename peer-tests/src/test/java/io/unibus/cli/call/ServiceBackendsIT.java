@@ -134,7 +134,7 @@ final class ServiceBackendsIT {
     @ValueSource(strings = {"sleep 300", "while echo more; do sleep 0.01; done"})
     void writerThatHasToBeStoppedFailsCallsAndJobs(String writer) throws Exception {
         ServiceBackend backend =
-                new CommandBackend(List.of("sh", "-c", "{ " + AFTER_EXIT + writer + "; } & echo $!"), BRIEFLY);
+                new CommandBackend(List.of("sh", "-c", "{ " + AFTER_EXIT + writer + "; } & echo $!"), BRIEFLY, false);
 
         assertFails(CallException.FAILED, () -> scene.alice.request(offer(backend)));
         assertThat(notices.take()).contains("the reply may be truncated");
@@ -378,7 +378,8 @@ final class ServiceBackendsIT {
                 taken.acquireUninterruptibly();
             }
         };
-        ServiceBackend backend = new CommandBackend(List.of("sh", "-c", "sleep 300 & echo $!; sleep 0.1"), BRIEFLY);
+        ServiceBackend backend =
+                new CommandBackend(List.of("sh", "-c", "sleep 300 & echo $!; sleep 0.1"), BRIEFLY, false);
         CallRequest request = offer((task, reply) -> backend.run(task, paused));
         opened.push(backend);
         opened.push(taken::release);

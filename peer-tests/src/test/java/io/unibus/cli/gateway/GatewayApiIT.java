@@ -173,8 +173,9 @@ final class GatewayApiIT {
                 alice.begin("jobs.submit_all", QUEUE + ",'jobs':[{'service':'sum','delay_ms':600000},{'service':''}]"));
         alice.ask("jobs.content", job);
         alice.ask("jobs.stats", QUEUE);
-        Json work = alice.open("work", service);
+        Json work = alice.open("work", service + ",'confirms_start':true");
         String stream = "'stream':" + alice.item(work).get("stream").orElseThrow();
+        alice.ask("started", stream);
         alice.ask("progress", stream + ",'text':'half'");
         alice.ask("steps.store", stream + ",'name':'a','text':'one'");
         alice.ask("steps.store", stream + ",'name':'b','data':'AA'");

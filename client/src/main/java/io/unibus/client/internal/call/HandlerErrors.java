@@ -1,9 +1,14 @@
 package io.unibus.client.internal.call;
 
 import io.unibus.client.CallException;
+import io.unibus.client.ProblemException;
+import java.util.stream.Stream;
 
 /** Turns what the handler of a call or a job has thrown into the error that other members see. */
 public final class HandlerErrors {
+    private static final int MESSAGE_LENGTH = 500;
+    private static final int FRAMES = 6;
+
     private HandlerErrors() {}
 
     /** Returns whether the handler has chosen this error. That of a call which the handler made may deny that anything ran. */
@@ -11,14 +16,41 @@ public final class HandlerErrors {
         return thrown instanceof CallException error && error.ran() == CallException.Ran.YES;
     }
 
-    /** Returns the error for others. The message of any exception but a chosen one may hold secrets of the worker. */
+    /** Returns the error for others. The message of a foreign exception may hold secrets of the worker. */
     public static CallException errorFor(Throwable thrown) {
         if (isChosen(thrown)) {
             return (CallException) thrown;
         }
-        String cause = thrown instanceof CallException nested
-                ? "a call that ended as " + nested.code()
+        return new CallException(CallException.FAILED, "the handler has failed with " + causeOf(thrown));
+    }
+
+    private static String causeOf(Throwable thrown) {
+        if (thrown instanceof CallException nested) {
+            return "a call that ended as " + nested.code();
+        }
+        if (thrown instanceof ProblemException problem) {
+            return "a request that a node refused as " + problem.code();
+        }
+        return thrown.getClass().getPackageName().startsWith("io.unibus.")
+                ? "an error of unibus: " + thrown.getMessage()
                 : thrown.getClass().getName();
-        return new CallException(CallException.FAILED, "the handler has failed with " + cause);
+    }
+
+    /** Returns the messages of an exception and of its cause, and the innermost frames. */
+    public static String detailsOf(Throwable thrown) {
+        StringBuilder text = new StringBuilder(shortened(thrown));
+        Throwable cause = thrown.getCause();
+        if (cause != null) {
+            text.append("\nCaused by: ").append(shortened(cause));
+        }
+        Stream.of((cause == null ? thrown : cause).getStackTrace())
+                .limit(FRAMES)
+                .forEach(frame -> text.append("\n  at ").append(frame));
+        return text.toString();
+    }
+
+    private static String shortened(Throwable thrown) {
+        String text = thrown.toString();
+        return text.substring(0, Math.min(text.length(), MESSAGE_LENGTH));
     }
 }

@@ -2,6 +2,7 @@ package io.unibus.client.internal.job;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.client.CallException;
+import io.unibus.client.ClientException;
 import io.unibus.client.internal.call.HandlerErrors;
 import io.unibus.client.internal.queue.record.QueueContent;
 import io.unibus.client.job.IncomingJob;
@@ -11,6 +12,8 @@ import io.unibus.protocol.frame.MessageType;
 import io.unibus.protocol.message.JobRecord;
 import io.unibus.protocol.message.MessageLimits;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +37,8 @@ public final class HandlerRun {
     private Optional<CallException> cancellation = Optional.empty();
 
     /** Runs the handler on the calling thread, and returns its outcome; empty when it was cancelled. */
-    public Optional<Outcome> run(JobHandler handler, IncomingJob job, Consumer<Throwable> onHandlerFailed) {
+    public Optional<Outcome> run(
+            JobHandler handler, IncomingJob job, boolean withDetails, Consumer<Throwable> onHandlerFailed) {
         synchronized (this) {
             if (cancellation.isPresent()) {
                 return Optional.empty();
@@ -53,17 +57,19 @@ public final class HandlerRun {
             }
         }
         if (thrown instanceof JobFailureException chosen) {
-            return Optional.of(new Threw(chosen.code(), textOf(chosen), thrown));
+            return Optional.of(new Threw(chosen.code(), shortened(chosen.getMessage()), thrown));
         }
         if (!HandlerErrors.isChosen(thrown)) {
             onHandlerFailed.accept(thrown);
         }
         CallException error = HandlerErrors.errorFor(thrown);
-        return Optional.of(new Threw(error.code(), textOf(error), thrown));
+        String text =
+                withDetails && !HandlerErrors.isChosen(thrown) ? HandlerErrors.detailsOf(thrown) : error.getMessage();
+        return Optional.of(new Threw(error.code(), shortened(text), thrown));
     }
 
-    private static String textOf(Exception error) {
-        String text = String.valueOf(error.getMessage());
+    private static String shortened(@Nullable String message) {
+        String text = String.valueOf(message);
         return text.substring(0, Math.min(text.length(), MessageLimits.MAX_TEXT_LENGTH));
     }
 
@@ -71,6 +77,9 @@ public final class HandlerRun {
         try {
             handler.handle(job);
             return Optional.empty();
+        } catch (ExecutionException | CompletionException e) { // as from a step on another thread
+            Throwable cause = e.getCause();
+            return Optional.of(cause instanceof JobFailureException || cause instanceof ClientException ? cause : e);
         } catch (Throwable e) {
             return Optional.of(e);
         }

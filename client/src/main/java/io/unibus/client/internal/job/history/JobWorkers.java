@@ -264,6 +264,7 @@ final class JobWorkers {
             return;
         }
         JobHandler handler = attempt.service.get().handler;
+        boolean withDetails = attempt.service.get().offer.hasErrorDetails();
         HandlerRun run = new HandlerRun();
         RecordOrigin origin = attempt.job.origin();
         int number = attempt.job.attempts();
@@ -278,6 +279,7 @@ final class JobWorkers {
                                         ? run.run(
                                                 handler,
                                                 new ClaimedJob(origin, job, number, run),
+                                                withDetails,
                                                 room.onHandlerFailed())
                                         : Optional.empty()),
                         room.runtime().executor(ClientRuntime.Work.CALLS));

@@ -25,6 +25,9 @@ final class AttemptSpace {
     private int waits;
 
     @GuardedBy("live")
+    private int pauses;
+
+    @GuardedBy("live")
     private long waitingSince;
 
     @GuardedBy("live")
@@ -55,19 +58,34 @@ final class AttemptSpace {
 
     void beginWait(String what) {
         synchronized (live) {
-            if (waits++ == 0) {
-                waitingSince = live.clock().now();
-            }
+            waits++;
+            pauseLimit();
             progress.accept(WAITS + what);
         }
     }
 
     void endWait() {
         synchronized (live) {
+            resumeLimit();
             if (--waits == 0) {
-                waited += live.clock().now() - waitingSince;
                 progress.accept(handlerProgress);
                 live.wake();
+            }
+        }
+    }
+
+    void pauseLimit() {
+        synchronized (live) {
+            if (pauses++ == 0) {
+                waitingSince = live.clock().now();
+            }
+        }
+    }
+
+    void resumeLimit() {
+        synchronized (live) {
+            if (--pauses == 0) {
+                waited += live.clock().now() - waitingSince;
             }
         }
     }
@@ -75,7 +93,7 @@ final class AttemptSpace {
     /** Returns the end of a time limit in which the waits do not count. */
     long extend(long limitAt) {
         synchronized (live) {
-            return waits > 0 || limitAt == LeaseClock.NEVER ? LeaseClock.NEVER : limitAt + waited;
+            return pauses > 0 || limitAt == LeaseClock.NEVER ? LeaseClock.NEVER : limitAt + waited;
         }
     }
 

@@ -163,7 +163,9 @@ public final class QueueWorkers implements LedgerObserver, QueueWriter.TakeSourc
                 if (!job.isCancelling() && attempt.begin()) {
                     serviceFor(job.source())
                             .ifPresentOrElse(
-                                    service -> QueuedJob.start(log, attempt, service.handler, service.stores), () -> {
+                                    service -> QueuedJob.start(
+                                            log, attempt, service.offer, service.handler, service.stores),
+                                    () -> {
                                         attempt.handBack(); // the service was closed while its take was on its way
                                         attempt.returned(Optional.empty());
                                     });

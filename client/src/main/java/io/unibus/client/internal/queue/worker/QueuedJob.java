@@ -4,6 +4,7 @@ import io.unibus.client.CallException;
 import io.unibus.client.ClientClosedException;
 import io.unibus.client.OutcomeUnknownException;
 import io.unibus.client.call.CallPart;
+import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.codec.binary.BinaryInput;
 import io.unibus.client.internal.codec.binary.BinaryOutput;
 import io.unibus.client.internal.job.HandlerRun;
@@ -20,6 +21,7 @@ import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobContent;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobSleepException;
+import io.unibus.client.job.StepRun;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.chain.MemberName;
@@ -30,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
 /** An attempt as its handler sees it. Thread-safe. */
@@ -43,6 +46,7 @@ final class QueuedJob implements IncomingJob {
     private final QueueAttempt attempt;
     private final LedgerJob job;
     private final QueueRecord.Submit record;
+    private final StepRun steps = new StepRun(this);
 
     private QueuedJob(QueueLog log, QueueAttempt attempt, QueueRecord.Submit record, Stores stores) {
         this.stores = stores;
@@ -53,7 +57,7 @@ final class QueuedJob implements IncomingJob {
     }
 
     /** Fetches the content of an attempt, and then runs its handler on a thread of its own. */
-    static void start(QueueLog log, QueueAttempt attempt, JobHandler handler, Stores stores) {
+    static void start(QueueLog log, QueueAttempt attempt, ServiceOffer offer, JobHandler handler, Stores stores) {
         CompletableFuture<Optional<FrameCache.SignedRecord>> content =
                 catchUpIfMissing(log, log.records().readTaken(attempt.job.source()));
         var unused = attempt.decided().thenRun(() -> content.cancel(false));
@@ -61,7 +65,7 @@ final class QueuedJob implements IncomingJob {
                 (found, failure) -> {
                     try {
                         attempt.returned(
-                                failure == null ? run(log, attempt, found, handler, stores) : Optional.empty());
+                                failure == null ? run(log, attempt, found, offer, handler, stores) : Optional.empty());
                     } catch (RuntimeException | Error e) {
                         log.host().failed(e);
                     }
@@ -83,6 +87,7 @@ final class QueuedJob implements IncomingJob {
             QueueLog log,
             QueueAttempt attempt,
             Optional<FrameCache.SignedRecord> found,
+            ServiceOffer offer,
             JobHandler handler,
             Stores stores) {
         QueueRecord.Submit record = found.flatMap(signed -> QueueLog.submissionOf(attempt.job, signed))
@@ -101,8 +106,21 @@ final class QueuedJob implements IncomingJob {
                     "the job is not due yet", new QueueRecord.Release(attempt.job.id(), attempt.token, record.due()));
         }
         attempt.started(record);
+        QueuedJob job = new QueuedJob(log, attempt, record, stores);
         return attempt.run.run(
-                handler, new QueuedJob(log, attempt, record, stores), log.host().reports()::handlerFailed);
+                same -> job.handleWith(handler),
+                job,
+                offer.hasErrorDetails(),
+                log.host().reports()::handlerFailed);
+    }
+
+    private void handleWith(JobHandler handler) throws Exception {
+        try {
+            handler.handle(this);
+        } finally {
+            boolean unused = Thread.interrupted(); // only a cancellation may cut the steps short
+            steps.finish();
+        }
     }
 
     private static CallException missing(String what) {
@@ -245,7 +263,7 @@ final class QueuedJob implements IncomingJob {
         Optional<CallPart> stored = findStep(name);
         while (stored.isEmpty()) {
             if (stepsSoFar().size() >= QueueLimits.MAX_STEPS) {
-                throw new CallException("too-many-steps", "a job has at most 1000 steps: go on in a new job");
+                throw attempt.space.refuse("too-many-steps", "a job has at most 1000 steps: go on in a new job");
             }
             stored = write(step) ? Optional.of(partOf(step.value())) : findStep(name);
         }
@@ -262,7 +280,30 @@ final class QueuedJob implements IncomingJob {
     }
 
     @Override
+    public <T> T untimed(Callable<T> wait) throws Exception {
+        attempt.space.pauseLimit();
+        try {
+            return wait.call();
+        } finally {
+            attempt.space.resumeLimit();
+            if (record.timeLimit() > 0) {
+                log.live().wake();
+            }
+        }
+    }
+
+    @Override
+    public String step(String name, Callable<String> work) throws Exception {
+        return steps.step(name, work);
+    }
+
+    @Override
     public void sleep(String name, Duration duration) {
+        steps.sleep(name, duration);
+    }
+
+    @Override
+    public void storeSleep(String name, Duration duration) {
         ClientRuntime runtime = log.host().runtime();
         long planned = runtime.millis() + QueueLimits.requireDelay(duration).toMillis();
         CallPart stored =

@@ -1,0 +1,39 @@
+package io.unibus.client.job;
+
+import io.unibus.protocol.digest.Sha256Digest;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+
+/** The names under which steps are stored. All languages follow the rule in {@code gateway/PROTOCOL.md}. */
+final class StepNames {
+    private static final System.Logger log = System.getLogger("io.unibus.client.UnibusClient");
+    private static final Pattern DERIVED = Pattern.compile(" ↻[0-9]+\\z");
+    private static final int MAX_LENGTH = 256;
+    private static final int MAX_LOGGED = 1_000;
+    private static final Set<String> logged = ConcurrentHashMap.newKeySet();
+
+    private StepNames() {}
+
+    /** Returns the name for a use, which counts from 1. Logs a repeated name once. */
+    static String stored(String service, String name, int use) {
+        if (use == 1 && !DERIVED.matcher(name).find()) {
+            return name;
+        }
+        if (use > 1 && logged.size() < MAX_LOGGED && logged.add(service + " " + name)) {
+            log.log(
+                    System.Logger.Level.WARNING,
+                    "the handler of {0} uses the name \"{1}\" again: each use is a new step, so keep their order in all attempts",
+                    service,
+                    name);
+        }
+        String derived = name + " ↻" + use;
+        return derived.length() <= MAX_LENGTH ? derived : digestOf(name) + " ↻0" + use;
+    }
+
+    private static String digestOf(String name) {
+        return HexFormat.of().formatHex(Sha256Digest.of(name.getBytes(StandardCharsets.UTF_8)));
+    }
+}

@@ -1,0 +1,198 @@
+package io.unibus.client.job;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.CallException;
+import io.unibus.client.call.CallPart;
+import io.unibus.protocol.frame.MessageType;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps and sleeps of one run of a handler. It tells the uses of a name apart, and lets the steps that have begun finish. You need
+ * it only to implement {@link IncomingJob}, or to run handlers in another process. Thread-safe.
+ */
+public final class StepRun {
+    private static final System.Logger log = System.getLogger("io.unibus.client.UnibusClient");
+    private static final int FINISH_SECONDS = 60;
+
+    /** @param settled completes when nothing needs to wait for it any more */
+    private record Use(
+            String name,
+            String stored,
+            boolean isSleep,
+            @Nullable Use outer,
+            CompletableFuture<Boolean> settled) {}
+
+    private final IncomingJob job;
+
+    @GuardedBy("this")
+    private final Map<String, Integer> counts = new HashMap<>();
+
+    @GuardedBy("this")
+    private final Map<String, Use> open = new HashMap<>();
+
+    @GuardedBy("this")
+    private final Map<Thread, Use> enclosing = new HashMap<>();
+
+    @GuardedBy("this")
+    private boolean isEnded;
+
+    /** Creates a run that uses the job's {@code findStep}, {@code storeStep} and {@code storeSleep}. */
+    public StepRun(IncomingJob job) {
+        this.job = job;
+    }
+
+    /** Implements {@link IncomingJob#step}. */
+    public String step(String name, Callable<String> work) throws Exception {
+        return step(name, MessageType.TEXT, () -> {
+                    String text = work.call();
+                    if (text == null) {
+                        throw JobFailureException.permanent(
+                                "invalid-value", "the step '" + name + "' has returned null: return a text");
+                    }
+                    return text.getBytes(StandardCharsets.UTF_8);
+                })
+                .text();
+    }
+
+    /** Runs a step whose value is bytes. */
+    public CallPart step(String name, MessageType type, Callable<byte[]> work) throws Exception {
+        Use use = begin(name, false);
+        try {
+            Optional<CallPart> found = job.findStep(use.stored());
+            CallPart value = found.isPresent() ? found.get() : job.storeStep(use.stored(), type, inside(name, work));
+            count(use);
+            return value;
+        } finally {
+            end(use);
+        }
+    }
+
+    /** Runs code as a part of a running step, so that it never waits for that step. If no such step runs, it just runs the code. */
+    public <T> T inside(String name, Callable<T> code) throws Exception {
+        Use outer;
+        synchronized (this) {
+            outer = enclosingStep();
+            enclose(open.get(name));
+        }
+        try {
+            return code.call();
+        } finally {
+            enclose(outer);
+        }
+    }
+
+    private synchronized void enclose(@Nullable Use step) {
+        if (step == null) {
+            enclosing.remove(Thread.currentThread());
+        } else {
+            enclosing.put(Thread.currentThread(), step);
+        }
+    }
+
+    private synchronized @Nullable Use enclosingStep() {
+        return enclosing.get(Thread.currentThread());
+    }
+
+    /** Implements {@link IncomingJob#sleep}. */
+    public void sleep(String name, Duration duration) {
+        Use use = begin(name, true);
+        try {
+            awaitSteps();
+            requireRunning();
+            job.storeSleep(use.stored(), duration);
+            count(use);
+        } finally {
+            end(use);
+        }
+    }
+
+    /** Refuses further steps, and waits up to 60 s for those that have begun. An interrupt ends the wait. A cancelled job does not wait. */
+    public void finish() {
+        synchronized (this) {
+            isEnded = true;
+        }
+        awaitSteps();
+    }
+
+    private Use begin(String name, boolean isSleep) {
+        Use outer = enclosingStep();
+        boolean mayWait = !isSleep && outer == null;
+        while (true) {
+            CompletableFuture<?> sleeps;
+            synchronized (this) {
+                requireRunning();
+                if (open.containsKey(name)) {
+                    throw JobFailureException.permanent(
+                            "step-overlap",
+                            "two steps named '" + name
+                                    + "' overlap, so a replay could swap them: give each its own name");
+                }
+                sleeps = settled(Use::isSleep);
+                if (!mayWait || sleeps.isDone()) {
+                    String stored = StepNames.stored(job.service(), name, counts.getOrDefault(name, 0) + 1);
+                    Use use = new Use(name, stored, isSleep, outer, new CompletableFuture<>());
+                    open.put(name, use);
+                    return use;
+                }
+            }
+            mayWait = await(sleeps);
+        }
+    }
+
+    private synchronized void requireRunning() {
+        if (isEnded && enclosingStep() == null) {
+            throw job.cancellation()
+                    .orElseGet(() -> new CallException(CallException.ENDED, "the handler of the job has returned"));
+        }
+    }
+
+    private synchronized void count(Use use) {
+        counts.merge(use.name(), 1, Integer::sum);
+    }
+
+    private synchronized void end(Use use) {
+        open.remove(use.name());
+        use.settled().complete(true);
+    }
+
+    private synchronized CompletableFuture<?> settled(Predicate<Use> which) {
+        return CompletableFuture.allOf(
+                open.values().stream().filter(which).map(Use::settled).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void awaitSteps() {
+        for (Use outer = enclosingStep(); outer != null; outer = outer.outer()) {
+            outer.settled().complete(true);
+        }
+        if (!job.isCancelled()) {
+            boolean unused = await(settled(use -> !use.isSleep()));
+        }
+    }
+
+    private boolean await(CompletableFuture<?> uses) {
+        try {
+            uses.get(FINISH_SECONDS, TimeUnit.SECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            log.log(
+                    System.Logger.Level.WARNING,
+                    "steps of job {0} have not finished within {1} s, so their values may be lost",
+                    job.id(),
+                    FINISH_SECONDS);
+        }
+        return false;
+    }
+}

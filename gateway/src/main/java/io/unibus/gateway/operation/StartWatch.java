@@ -1,0 +1,49 @@
+package io.unibus.gateway.operation;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Waits for a program to start the handlers of one service, and notices when it is stuck. Thread-safe. */
+final class StartWatch {
+    static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final int LOOKS = 30;
+    private static final int LOOKS_WITH_DOWNLOAD = 20 * LOOKS;
+
+    private final long lookNanos;
+    private final AtomicLong signsOfLife = new AtomicLong();
+
+    /** The signs of life at which the program was found stuck. Until there is another, further jobs hardly wait. */
+    private volatile long stuckAt = -1;
+
+    StartWatch(Duration patience) {
+        this.lookNanos = patience.toNanos() / LOOKS;
+    }
+
+    /** Notes that the program has started or ended a handler. */
+    void noteLife() {
+        signsOfLife.incrementAndGet();
+    }
+
+    /** Returns false if the program has given no sign of life for too long, and true at the event. */
+    boolean await(CompletableFuture<?> event, boolean needsDownload) throws InterruptedException, ExecutionException {
+        long seen = signsOfLife.get();
+        int quietLooks = 0;
+        do {
+            try {
+                event.get(lookNanos, TimeUnit.NANOSECONDS);
+                return true;
+            } catch (TimeoutException e) {
+                long now = signsOfLife.get();
+                quietLooks = now == seen ? quietLooks + 1 : 0;
+                seen = now;
+            }
+        } while (seen != stuckAt && quietLooks < (needsDownload ? LOOKS_WITH_DOWNLOAD : LOOKS));
+        stuckAt = seen;
+        return false;
+    }
+}

@@ -1,0 +1,63 @@
+"""Tells the failure of a handler from its cancellation, and words it for other members."""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+import traceback
+from typing import Any
+
+from ._errors import CallError, GatewayError, UnibusError
+
+_PART_LENGTH = 1000
+
+if sys.version_info >= (3, 11):
+    handler_task = asyncio.create_task
+else:
+
+    class _CountingTask(asyncio.Task[Any]):
+        _cancels = 0
+
+        def cancel(self, msg: object = None) -> bool:
+            self._cancels += 1
+            return super().cancel(msg)
+
+        def cancelling(self) -> int:
+            return self._cancels
+
+    handler_task = _CountingTask
+
+
+def is_cancelling() -> bool:
+    """Returns whether the current `handler_task` was cancelled. A `CancelledError` may also come from something that it has awaited."""
+    task: Any = asyncio.current_task()
+    return bool(task.cancelling())
+
+
+def chosen_error(error: BaseException) -> CallError | None:
+    """Returns the error that a handler has raised for its caller, also in a task group.
+
+    The code of a call that the handler has made, such as ``busy``, would mislead its own caller.
+    """
+    if isinstance(error, CallError):
+        return None if error._received else error
+    if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
+        members = [chosen_error(each) for each in error.exceptions]
+        return members[0] if all(members) else None
+    return None
+
+
+def describe(error: BaseException, details: bool) -> str:
+    """The text of a foreign exception may hold secrets, so without `details` others learn only its class."""
+    if details:
+        message = "".join(traceback.format_exception_only(error)).strip()[:_PART_LENGTH]
+        stack = "".join(traceback.format_tb(error.__traceback__, -5)).rstrip()
+        end = stack if len(stack) <= _PART_LENGTH else stack[-_PART_LENGTH:].partition("\n")[2]
+        return f"{message}\n{end}".encode(errors="replace").decode()
+    if isinstance(error, CallError):
+        return f"the handler has failed with a call that ended as {error.code}"
+    if isinstance(error, UnibusError):
+        return f"the handler has failed with {error.code}" + (
+            "" if error.status or isinstance(error, GatewayError) else f": {error.message}"
+        )
+    return type(error).__name__

@@ -1,0 +1,171 @@
+"""Names the steps and sleeps of one run of a handler, and lets those that have begun finish."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+import functools
+import hashlib
+import logging
+import re
+from collections import Counter
+from collections.abc import Awaitable, Callable, Iterator
+from dataclasses import dataclass, field
+from typing import Protocol
+
+from ._errors import JobSleep, PermanentError
+
+_log = logging.getLogger("unibus")
+
+FINISH_SECONDS = 60.0
+_DERIVED = re.compile(r" ↻[0-9]+\Z")
+
+StepBody = Callable[[str], Awaitable[object]]
+"""Finds or makes the value that is stored under a name."""
+
+_enclosing: contextvars.ContextVar[tuple[StepUse, ...]] = contextvars.ContextVar("enclosing_steps", default=())
+
+
+def stored_name(name: str, use: int) -> str:
+    """Returns the name under which a use of a name is stored. All languages follow the rule in gateway/PROTOCOL.md."""
+    if use == 1 and not _DERIVED.search(name):
+        return name
+    derived = f"{name} ↻{use}"
+    return derived if len(derived.encode("utf-16-le")) <= 2 * 256 else f"{hashlib.sha256(name.encode()).hexdigest()} ↻0{use}"
+
+
+@functools.lru_cache(1000)
+def _log_once(service: str, name: str) -> None:
+    _log.warning("the handler of %r uses the name %r again: each use is a new step, so keep their order in all attempts", service, name)
+
+
+@dataclass(eq=False)
+class StepUse:
+    """A step or sleep that has begun."""
+
+    name: str
+    stored: str
+    is_sleep: bool
+    settled: asyncio.Event = field(default_factory=asyncio.Event)
+    """Is set when nothing needs to wait for it any more."""
+    task: asyncio.Future[object] | None = None
+    abandoned: bool = False
+    """Its caller was cancelled, so the next use of its name takes its place."""
+
+    @contextlib.contextmanager
+    def enclosing(self) -> Iterator[None]:
+        token = _enclosing.set((*_enclosing.get(), self))
+        try:
+            yield
+        finally:
+            _enclosing.reset(token)
+
+
+class Steps(Protocol):
+    @property
+    def asleep(self) -> bool: ...
+
+    async def step(self, name: str, body: StepBody) -> object: ...
+
+    async def sleep(self, name: str, duration: float) -> None: ...
+
+
+class StepRun:
+    """The steps of one run. It lives on the event loop. `begin_sleep` returns false if that sleep is over."""
+
+    def __init__(self, service: str, begin_sleep: Callable[[str, float], Awaitable[bool]]) -> None:
+        self.asleep = False
+        self._service = service
+        self._begin_sleep = begin_sleep
+        self._uses: Counter[str] = Counter()
+        self._open: dict[str, StepUse] = {}
+        self._failures = 0
+        self._ended = False
+
+    async def step(self, name: str, body: StepBody) -> object:
+        use = await self.begin(name)
+        failures = self._failures
+        with use.enclosing():
+            task = use.task = asyncio.ensure_future(body(use.stored))
+        task.add_done_callback(lambda _: self.end(use, not task.cancelled() and task.exception() is None))
+        try:
+            return await asyncio.shield(task)
+        except asyncio.CancelledError:
+            use.abandoned = True
+            if self._open.get(name) is not use:
+                self._uses[name] -= not task.cancelled() and task.exception() is None  # its caller has not got the value
+            elif failures == self._failures:  # a task group also cancels the neighbours of a step that has failed
+                task.cancel()
+                await asyncio.wait([task])
+            raise
+        except Exception:
+            self._failures += 1
+            raise
+
+    async def sleep(self, name: str, duration: float) -> None:
+        use = await self.begin(name, is_sleep=True)
+        is_over = False
+        try:
+            for outer in _enclosing.get():
+                outer.settled.set()
+            await self._await_steps()
+            self._check_running()
+            is_over = not await self._begin_sleep(use.stored, duration)
+            if not is_over:
+                self.asleep = True
+                raise JobSleep
+            for outer in _enclosing.get():
+                outer.settled.clear()
+        finally:
+            self.end(use, is_over)
+
+    async def begin(self, name: str, *, is_sleep: bool = False) -> StepUse:
+        while earlier := self._awaited_before(name, is_sleep):
+            await (asyncio.wait([earlier.task]) if earlier.task else earlier.settled.wait())
+        self._check_running()
+        if name in self._open:
+            raise PermanentError("step-overlap", f"two steps named {name!r} overlap, so a replay could swap them: give each its own name")
+        if self._uses[name]:
+            _log_once(self._service, name)
+        use = self._open[name] = StepUse(name, stored_name(name, self._uses[name] + 1), is_sleep)
+        return use
+
+    def end(self, use: StepUse, succeeded: bool) -> None:
+        del self._open[use.name]
+        self._uses[use.name] += succeeded and not use.abandoned
+        use.settled.set()
+
+    async def finish(self, *, cancelled: bool) -> None:
+        """Takes the end of the handler. It does not yield if no step runs, since the next handler may hold the loop for long."""
+        self._ended = True
+        try:
+            if not (cancelled or self.asleep):
+                await self._await_steps()
+        finally:
+            for use in self._open.values():
+                if use.task:
+                    use.task.cancel()
+
+    def _awaited_before(self, name: str, is_sleep: bool) -> StepUse | None:
+        if same := self._open.get(name):
+            return same if same.abandoned else None
+        return None if is_sleep or _enclosing.get() else next((use for use in self._open.values() if use.is_sleep), None)
+
+    def _check_running(self) -> None:
+        if self.asleep:
+            raise JobSleep
+        if self._ended and not _enclosing.get():
+            raise asyncio.CancelledError
+
+    async def _await_steps(self) -> None:
+        if running := [use for use in self._open.values() if not use.is_sleep]:
+            try:
+                await asyncio.wait_for(_all_settled(running), FINISH_SECONDS)
+            except asyncio.TimeoutError:
+                _log.warning("steps of %r have not finished within %d s, so their values are lost", self._service, FINISH_SECONDS)
+
+
+async def _all_settled(uses: list[StepUse]) -> None:
+    for use in uses:
+        await use.settled.wait()

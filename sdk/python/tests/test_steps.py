@@ -1,0 +1,170 @@
+import asyncio
+import concurrent.futures
+import contextlib
+import functools
+import threading
+import time
+from dataclasses import dataclass, field
+from datetime import date
+from typing import Literal
+from unittest.mock import patch
+
+import unibus
+from tests.harness import TIMEOUT, BusTest, Test, asynchronous
+from unibus import sync
+from unibus.testing import FakeCall, FakeJob
+
+
+@dataclass
+class Line:
+    count: int
+    unit: Literal["kg", "l"] = "kg"
+
+
+@dataclass
+class Order:
+    due: date | None
+    lines: list[Line] = field(default_factory=list)
+
+
+def slow() -> object:
+    return asyncio.sleep(0.02, "paid")
+
+
+class StepsTest(Test):
+    @asynchronous
+    async def test_each_use_of_a_name_is_a_step_with_the_name_that_all_languages_derive(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> object:
+            with contextlib.suppress(ZeroDivisionError):
+                await job.step("other", lambda: 1 / 0)
+            names = ["send", "send", "send ↻2", "😀" * 127, "😀" * 127]
+            values = [await job.step(name, functools.partial(next, numbers)) for name in names]
+            await job.sleep("send", 1)
+            await job.step("other", int)
+            return values
+
+        numbers = iter(range(5))
+        fake = FakeJob("")
+        with self.assertLogs("unibus") as logs:
+            self.assertEqual((await fake.run(handler)).json(), [0, 1, 2, 3, 4])
+        hashed = "35323b225209c5017e00a05f4ad5e9be85d9a373b1367d697f23ee2f6538797c ↻02"
+        self.assertEqual(list(fake.steps), ["send", "send ↻2", "send ↻2 ↻1", "😀" * 127, hashed, "other"])
+        self.assertEqual((fake.sleeps, len(logs.output)), ({"send ↻3": 1}, 2))
+
+    @asynchronous
+    async def test_overlap_fails_also_in_a_replay(self) -> None:
+        with self.fails("step-overlap", "'a'"):
+            await FakeJob("", steps={"a": 1}).run(lambda job: asyncio.gather(job.step("a", int), job.step("a", int)))
+
+    @asynchronous
+    async def test_step_finishes_although_a_failed_neighbour_cancels_it(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            neighbour = asyncio.create_task(job.step("pay", slow))
+            try:
+                await job.step("title", lambda: 1 / 0)
+            finally:
+                neighbour.cancel()  # as a task group does
+
+        fake = FakeJob("")
+        with self.assertRaises(ZeroDivisionError):
+            await fake.run(handler)
+        self.assertEqual(fake.steps, {"pay": "paid"})
+
+    @asynchronous
+    async def test_sleep_waits_for_other_steps_but_not_for_its_own(self) -> None:
+        def pay() -> object:
+            runs.append("pay")
+            return slow()
+
+        runs: list[str] = []
+        await FakeJob("").run(lambda job: asyncio.gather(job.step("pay", pay), job.step("outer", lambda: job.sleep("nap", 1))))
+        self.assertEqual(runs, ["pay"])
+
+    @asynchronous
+    async def test_stuck_step_is_stopped_by_a_timeout_or_by_the_bound(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> None:
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(job.step("stuck", asyncio.Event().wait), 0.01)
+            await asyncio.gather(job.step("stuck", asyncio.Event().wait), job.step("b", lambda: 1 / 0))
+
+        with patch("unibus._steps.FINISH_SECONDS", 0.01), self.assertLogs("unibus"), self.assertRaises(ZeroDivisionError):
+            await FakeJob("").run(handler)
+
+    def test_step_of_another_thread_finishes(self) -> None:
+        def pay() -> Line:
+            begun.set()
+            time.sleep(0.05)
+            return Line(2)
+
+        def handler(job: sync.IncomingJob, line: Line) -> object:
+            first = job.step("pay", lambda: line, type=Line)
+            pool.submit(job.step, "pay", pay)
+            begun.wait(TIMEOUT)
+            return first.count
+
+        begun, fake = threading.Event(), FakeJob('{"count": 1}')
+        with concurrent.futures.ThreadPoolExecutor() as pool, self.assertLogs("unibus"):
+            self.assertEqual((fake.run_sync(handler, input=Line).text, list(fake.steps)), ("1", ["pay", "pay ↻2"]))
+
+
+class ValuesTest(Test):
+    def test_dataclass_comes_back_the_same(self) -> None:
+        order = Order(date(2030, 1, 2), [Line(3, "l")])
+        self.assertEqual(FakeCall(unibus.json_content(order)).run_sync(lambda call, got: [got], input=Order).json(list[Order]), [order])
+
+    def test_invalid_input_names_its_field(self) -> None:
+        for text, problem in [
+            ("{", "not JSON"),
+            ("{}", "due: the field is missing"),
+            ('{"due": "soon"}', "due: expected date"),
+            ('{"due": null, "lines": [{"count": true}]}', "lines.0.count: expected int"),
+        ]:
+            with self.fails("invalid-input", problem):
+                FakeJob(text).run_sync(lambda job, order: None, input=Order)
+
+    def test_step_that_does_not_fit_its_type_is_not_stored(self) -> None:
+        fake = FakeJob("")
+        with self.fails("invalid-value", "count"):
+            fake.run_sync(lambda job: job.step("a", dict, type=Line))
+        self.assertEqual(fake.steps, {})
+
+
+class FailuresTest(BusTest):
+    @asynchronous
+    async def test_failures_show_their_cause(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> object:
+            if job.text == "stray":
+                raise asyncio.CancelledError
+            if job.text == "own":
+                await queue.job("abcdef")
+            return {"object": object(), "type": unibus.Content(b"", "no type")}[job.text]
+
+        queue = await self.alice.create_room(queue=True)
+        async with queue.work("plain", handler), queue.work("open", handler, error_details=True):
+            for service, text, code, pattern, attempts in [
+                ("plain", "secret", "failed", "^KeyError$", 2),
+                ("open", "secret", "failed", "(?s)^KeyError: 'secret'\n.*in handler", 2),
+                ("plain", "stray", "failed", "CancelledError", 2),
+                ("plain", "own", "failed", "job-not-found", 2),
+                ("plain", "object", "invalid-value", "JSON has no object", 1),
+                ("plain", "type", "invalid-value", "refused", 1),
+            ]:
+                with self.assertLogs("unibus"), self.fails(code):
+                    job = await queue.submit(service, text, attempts=2, backoff=0.01)
+                    await job.result()
+                errors = (await job.info()).errors
+                self.assertEqual(len(errors), attempts)
+                self.assertRegex(errors[0].message, pattern)
+
+    @asynchronous
+    async def test_time_limit_does_not_count_while_another_handler_holds_the_loop(self) -> None:
+        async def handler(job: unibus.IncomingJob) -> str:
+            if job.text == "long":
+                time.sleep(2.5)  # noqa: ASYNC251
+            return job.text
+
+        queue = await self.alice.create_room(queue=True)
+        short = unibus.JobRequest("render", "short", time_limit=2, attempts=1)
+        jobs = await queue.submit_all([short, unibus.JobRequest("render", "long"), short, short])
+        async with queue.work("render", handler):
+            self.assertEqual([(await job.result()).text for job in jobs], ["short", "long", "short", "short"])

@@ -1,0 +1,117 @@
+// Names the steps and sleeps of one run of a handler, and lets those that have begun finish.
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { createHash } from 'node:crypto';
+import { CallError, PermanentError } from './errors.js';
+import { type Deferred, deferred, onAbort, settled } from './waiting.js';
+
+const FINISH_MS = 60_000;
+const MAX_LOGGED = 1000;
+
+/** `settled` resolves when nothing needs to wait for it any more. */
+type Use = { isSleep: boolean; settled: Deferred<void> };
+
+const enclosing = new AsyncLocalStorage<readonly Use[]>();
+const logged = new Set<string>();
+
+/** Returns the name under which a use of a name is stored. All languages follow the rule in gateway/PROTOCOL.md. */
+function storedName(name: string, use: number): string {
+  if (use === 1 && !/ ↻[0-9]+$/.test(name)) return name;
+  const derived = `${name} ↻${use}`;
+  return derived.length <= 256 ? derived : `${createHash('sha256').update(name).digest('hex')} ↻0${use}`;
+}
+
+export class StepRun {
+  readonly abort: AbortController;
+  readonly #service: string;
+  readonly #log: (line: string) => void;
+  readonly #counts = new Map<string, number>();
+  readonly #open = new Map<string, Use>();
+  #isEnded = false;
+
+  constructor(abort: AbortController, service: string, log: (line: string) => void) {
+    this.abort = abort;
+    this.#service = service;
+    this.#log = log;
+  }
+
+  async step<T>(name: string, body: (stored: string) => Promise<T>): Promise<T> {
+    const outer = this.#outer();
+    while (outer.length === 0 && !this.#open.has(name) && this.#unsettled(true).length > 0) await Promise.all(this.#unsettled(true));
+    return await this.#use(name, false, (stored, use) => enclosing.run([...outer, use], body, stored));
+  }
+
+  sleep(name: string, body: (stored: string) => Promise<void>): Promise<void> {
+    return this.#use(name, true, async (stored) => {
+      const outer = this.#outer();
+      for (const use of outer) use.settled.resolve();
+      await this.#awaitSteps();
+      this.#checkRunning();
+      await body(stored);
+      for (const use of outer) use.settled = deferred();
+    });
+  }
+
+  /** Runs a handler, and then lets its steps finish. */
+  async around<T>(handler: () => T): Promise<Awaited<T>> {
+    try {
+      return await handler();
+    } finally {
+      this.#isEnded = true;
+      await this.#awaitSteps();
+    }
+  }
+
+  async #use<T>(name: string, isSleep: boolean, body: (stored: string, use: Use) => Promise<T>): Promise<T> {
+    this.#checkRunning();
+    if (this.#open.has(name)) {
+      throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: give each its own name`);
+    }
+    const count = (this.#counts.get(name) ?? 0) + 1;
+    if (count > 1) this.#logRepeated(name);
+    const use = { isSleep, settled: deferred() };
+    this.#open.set(name, use);
+    try {
+      const value = await body(storedName(name, count), use);
+      this.#counts.set(name, count);
+      return value;
+    } finally {
+      this.#open.delete(name);
+      use.settled.resolve();
+    }
+  }
+
+  #logRepeated(name: string): void {
+    const line = `The handler of '${this.#service}' uses the name '${name}' again: each use is a new step, so keep their order in all attempts`;
+    if (logged.has(line) || logged.size >= MAX_LOGGED) return;
+    logged.add(line);
+    this.#log(line);
+  }
+
+  /** Returns the running steps of this run within which the caller runs. */
+  #outer(): Use[] {
+    return (enclosing.getStore() ?? []).filter((use) => [...this.#open.values()].includes(use));
+  }
+
+  #checkRunning(): void {
+    this.abort.signal.throwIfAborted();
+    if (this.#isEnded && this.#outer().length === 0) throw new CallError('ended', 'The handler of the job has returned');
+  }
+
+  #unsettled(isSleep: boolean): Promise<void>[] {
+    return [...this.#open.values()].filter((use) => use.isSleep === isSleep).map((use) => use.settled.promise);
+  }
+
+  async #awaitSteps(): Promise<void> {
+    const running = this.#unsettled(false);
+    if (running.length === 0) return;
+    const aborted = deferred<unknown>();
+    const stopListening = onAbort(this.abort.signal, aborted.resolve);
+    let isInTime = false;
+    const over = Promise.race([Promise.all(running), aborted.promise]).then(() => {
+      isInTime = true;
+    });
+    await settled(over, FINISH_MS);
+    stopListening();
+    if (!isInTime) this.#log(`Steps of '${this.#service}' have not finished within ${FINISH_MS / 1000} s, so their values are lost`);
+  }
+}

@@ -1,0 +1,38 @@
+// Encodes what handlers and steps return.
+import { PermanentError } from './errors.js';
+import { JSON_TYPE } from './json.js';
+import type { Body, JobBody } from './types.js';
+import { isObject } from './wire.js';
+
+/** Returns what a handler has returned or yielded, as JSON unless it is a body. */
+export function replyOf(value: unknown): Body {
+  if (typeof value === 'string' || value instanceof Uint8Array) return value;
+  const isBody = isObject(value) && typeof value.type === 'string' && (value.data instanceof Uint8Array || typeof value.text === 'string');
+  return isBody ? (value as Body) : { type: JSON_TYPE, text: storable('The handler', value, true) };
+}
+
+export function resultOf(value: unknown): JobBody | undefined {
+  if (value === undefined || value === null) return undefined;
+  return value instanceof URL ? value : replyOf(value);
+}
+
+/** Returns a value as JSON, or fails permanently if something of it would be lost. With `converts`, `toJSON` applies, as for a `Date`. */
+export function storable(who: string, value: unknown, converts: boolean): string {
+  try {
+    const text = JSON.stringify(value, function (this: Record<string, unknown>, key, converted) {
+      const part = converts ? converted : this[key];
+      if (survivesJson(part)) return part;
+      throw new TypeError(`JSON has no ${typeof part === 'number' ? part : Object(part).constructor?.name}`);
+    });
+    return text ?? '';
+  } catch (cause) {
+    throw new PermanentError('invalid-value', `${who} must return a Uint8Array or a JSON value: ${Object(cause).message}`, { cause });
+  }
+}
+
+function survivesJson(value: unknown): boolean {
+  if (typeof value === 'number') return Number.isFinite(value);
+  if (!isObject(value)) return !['function', 'symbol', 'bigint'].includes(typeof value);
+  // Does not compare with Object.prototype, which differs between the contexts of a test runner.
+  return Array.isArray(value) || Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null;
+}

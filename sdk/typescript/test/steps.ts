@@ -1,0 +1,88 @@
+import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
+import { json, type QueueJob } from 'unibus';
+import { FakeCall, FakeJob } from 'unibus/testing';
+import { z } from 'zod';
+import { alice, reported, test } from './fixture.js';
+
+const refuse = () => Promise.reject(new Error('429'));
+
+test('each use of a name is a step with the name that all languages derive', async (t) => {
+  const warn = t.mock.method(console, 'warn', () => {});
+  const long = '😀'.repeat(127);
+  const fake = new FakeJob('');
+  let runs = 0;
+  const result = await fake.run(async ({ step, sleep }) => {
+    await step('other', refuse).catch(String);
+    const values: number[] = [];
+    for (const name of ['send', 'send', 'send ↻2', long, long]) values.push(await step(name, () => runs++));
+    await sleep('send', 1);
+    return await step('other', () => values);
+  });
+
+  const hashed = '35323b225209c5017e00a05f4ad5e9be85d9a373b1367d697f23ee2f6538797c ↻02';
+  assert.deepEqual(Object.keys(fake.steps), ['send', 'send ↻2', 'send ↻2 ↻1', long, hashed, 'other']);
+  assert.deepEqual([result.json(), fake.sleeps, warn.mock.callCount()], [[0, 1, 2, 3, 4], { 'send ↻3': 1 }, 2]);
+  await assert.rejects(
+    fake.run(({ step }) => Promise.all([step('send', String), step('send', String)])),
+    { code: 'step-overlap' },
+  );
+});
+
+test('a step that has begun finishes beside a failure or a sleep, but not after a cancel', async () => {
+  const fake = new FakeJob('');
+  let runs = 0;
+  const pay = () => pause(20, ++runs);
+  await assert.rejects(
+    fake.run(({ step }) => Promise.all([step('a', pay), step('title', refuse)])),
+    /429/,
+  );
+  assert.deepEqual(fake.steps, { a: 1 });
+  await fake.run(({ step, sleep }) => Promise.all([step('b', pay), step('outer', () => sleep('nap', 1))]));
+  assert.equal(runs, 2);
+  await assert.rejects(
+    fake.run(({ step }) => void step('stuck', () => new Promise(() => fake.cancel()))),
+    { code: 'cancelled' },
+  );
+});
+
+test('a schema reads inputs, steps and results', async () => {
+  const input = z.object({ lines: z.array(z.object({ due: z.coerce.date() })) });
+  const order = { lines: [{ due: new Date(0) }] };
+  const result = await new FakeJob(json(order)).run((job, got) => job.step('a', () => ({ lines: got.lines }), { type: input }), { input });
+  assert.deepEqual(result.json(input).lines, order.lines);
+  await assert.rejects(new FakeCall('{"lines":[{}]}').run(String, { input }), { code: 'invalid-input', message: /lines\.0\.due: / });
+  const fake = new FakeJob('');
+  await assert.rejects(
+    fake.step('a', () => ({}), { type: input }),
+    { code: 'invalid-value' },
+  );
+  assert.deepEqual(fake.steps, {});
+});
+
+test('failures of jobs show their cause', async () => {
+  const room = await alice.createRoom('steps.failures', { queue: true });
+  const handler = ({ text }: QueueJob) => (text === 'own' ? room.job('abcdef') : text === 'map' ? new Map() : refuse());
+  await using _plain = await room.work('plain', handler);
+  await using _open = await room.work('open', handler, { errorDetails: true });
+  const before = reported.length;
+  for (const [service, text, message, attempts] of [
+    ['plain', '', /with Error$/, 2],
+    ['open', '', /^Error: 429\n +at refuse/, 2],
+    ['plain', 'own', /job-not-found/, 2],
+    ['plain', 'map', /JSON has no Map/, 1],
+  ] as const) {
+    const job = await room.submit(service, text, { attempts: 2, backoffMs: 10 });
+    await assert.rejects(job.result(), { message });
+    assert.equal((await room.job(job.id)).errors?.length, attempts);
+  }
+  assert.equal(reported.splice(before).length, 7);
+});
+
+test('a time limit does not count while another handler holds the event loop', async () => {
+  const room = await alice.createRoom('steps.limits', { queue: true });
+  const short = { service: 'render', body: '0', timeLimitMs: 2000, attempts: 1 };
+  const jobs = await room.submitAll([short, { service: 'render', body: '2500' }, short, short]);
+  await using _ = await room.work('render', ({ text }) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, Number(text)));
+  for (const job of jobs) assert.equal((await job.result()).attempt, 1);
+});

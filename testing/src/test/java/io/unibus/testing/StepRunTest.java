@@ -1,0 +1,96 @@
+package io.unibus.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.unibus.client.job.IncomingJob;
+import io.unibus.client.job.JobFailureException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests the rules for steps, which the fake shares with a queue. */
+@Timeout(30)
+final class StepRunTest {
+    private final FakeJob fake = new FakeJob("");
+    private final AtomicInteger runs = new AtomicInteger();
+
+    @Test
+    void eachUseOfANameIsAStepWithTheNameThatAllLanguagesDerive() throws Exception {
+        String wide = "😀".repeat(127);
+
+        fake.run(job -> {
+            for (String name : List.of("send", "send", "send ↻2", wide, wide)) {
+                job.step(name, () -> "run " + runs.incrementAndGet());
+            }
+            job.sleep("send", Duration.ofHours(1));
+        });
+
+        assertThat(runs).hasValue(5);
+        assertThat(fake.steps().keySet())
+                .containsExactly(
+                        "send",
+                        "send ↻2",
+                        "send ↻2 ↻1",
+                        wide,
+                        "35323b225209c5017e00a05f4ad5e9be85d9a373b1367d697f23ee2f6538797c ↻02");
+        assertThat(fake.sleeps()).containsOnlyKeys("send ↻3");
+    }
+
+    @Test
+    void overlapAndNullFailPermanentlyAndLeaveTheNameFree() throws Exception {
+        assertThatThrownBy(() -> fake.step("a", () -> fake.step("a", () -> "inner")))
+                .isInstanceOf(JobFailureException.class)
+                .hasMessageContaining("overlap");
+        assertThatThrownBy(() -> fake.step("a", () -> null))
+                .isInstanceOf(JobFailureException.class)
+                .hasMessageContaining("null");
+
+        fake.step("a", () -> "at last");
+
+        assertThat(fake.steps()).containsOnlyKeys("a");
+    }
+
+    @Test
+    void stepFinishesBesideAFailure() {
+        assertThatThrownBy(() -> fake.run(job -> {
+                    beginPayment(job);
+                    throw new IOException("429");
+                }))
+                .hasMessage("429");
+
+        assertThat(fake.steps()).containsOnlyKeys("pay");
+    }
+
+    @Test
+    void sleepWaitsForOtherStepsButNotForItsOwn() throws Exception {
+        fake.run(job -> {
+            if (job.findStep("pay").isEmpty()) {
+                beginPayment(job);
+            }
+            job.step("outer", () -> {
+                job.sleep("nap", Duration.ofHours(1));
+                return "";
+            });
+        });
+
+        assertThat(runs).hasValue(1);
+    }
+
+    private void beginPayment(IncomingJob job) throws InterruptedException {
+        CountDownLatch begun = new CountDownLatch(1);
+        new Thread(new FutureTask<>(() -> job.step("pay", () -> {
+                    runs.incrementAndGet();
+                    begun.countDown();
+                    Thread.sleep(50);
+                    return "paid";
+                })))
+                .start();
+        begun.await();
+    }
+}
