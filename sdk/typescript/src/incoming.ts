@@ -202,7 +202,8 @@ export class IncomingStream {
   async #finishWith(error: unknown, report: (error: unknown) => void): Promise<void> {
     if (this.#isDueToEnd(error)) return;
     // A `no-worker` or `deadline` of a call that the handler has made itself would mislead this one's caller.
-    const isForCaller = error instanceof CallError && error.ran === 'yes';
+    // A call needs no code that prevents a retry.
+    const isForCaller = error instanceof CallError && error.ran === 'yes' && !(error.code === INVALID_VALUE && this.#fields.caller);
     if (!isForCaller || error.code === INVALID_VALUE) report(error);
     const told = isForCaller
       ? handlerError(error)
@@ -292,7 +293,7 @@ function detailsOf(error: unknown): string {
 
 /** Leaves out the message of a foreign error, which may hold secrets of the worker. */
 function nameOf(error: unknown): string {
-  if (error instanceof CallError) return `a call that ended as ${error.code}`;
+  if (error instanceof CallError && error.ran !== 'yes') return `a call that ended as ${error.code}`;
   if (error instanceof UnibusError) return error.status || error instanceof GatewayError ? error.code : `${error.code}: ${error.message}`;
   return error instanceof Error ? error.name : typeof error;
 }

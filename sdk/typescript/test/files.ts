@@ -80,10 +80,7 @@ test('only a URL names a local file', () =>
     const parsed = JSON.parse(JSON.stringify({ service: 'read', path, href: pathToFileURL(path), protocol: 'file:' }));
 
     await assert.rejects(room.submit('read', parsed), TypeError);
-    await assert.rejects(
-      new FakeJob('').run(() => parsed),
-      TypeError,
-    );
+    assert.deepEqual((await new FakeJob('').run(() => parsed)).json(), parsed);
     for (const job of [await room.submit('read', undefined, parsed), ...(await room.submitAll([parsed]))]) {
       assert.equal((await job.content()).text, '');
     }

@@ -54,7 +54,7 @@ def describe(error: BaseException, details: bool) -> str:
         stack = "".join(traceback.format_tb(error.__traceback__, -5)).rstrip()
         end = stack if len(stack) <= _PART_LENGTH else stack[-_PART_LENGTH:].partition("\n")[2]
         return f"{message}\n{end}".encode(errors="replace").decode()
-    if isinstance(error, CallError):
+    if isinstance(error, CallError) and error._received:
         return f"the handler has failed with a call that ended as {error.code}"
     if isinstance(error, UnibusError):
         return f"the handler has failed with {error.code}" + (

@@ -210,6 +210,8 @@ class Service:
                 if (chosen := chosen_error(error)) is None:
                     raise
                 if isinstance(chosen, _typed.InvalidValueError):
+                    if chosen.code == "invalid-value" and "caller" in item:  # a call needs no code that prevents a retry
+                        raise
                     _log.warning("the handler of %r has failed: %s", self.name, chosen)
                 await self._finish(incoming, {"error": _handler_error(chosen)})
         except (Exception, asyncio.CancelledError) as error:
