@@ -8,10 +8,13 @@ import io.unibus.client.internal.http.NodeHttp;
 import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.net.URI;
+import java.security.cert.CertificateExpiredException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -162,5 +165,22 @@ final class ClusterHttpTest {
         second.close();
 
         assertThatExceptionOfType(UnreachableException.class).isThrownBy(() -> client.members(ROOM));
+    }
+
+    @Test
+    void certificateThatSeemsExpiredEndsOnlyAClientThatNoNodeHasAnswered() {
+        NodeHttp.Transport expired = request -> {
+            throw (IOException)
+                    new SSLHandshakeException("validity check failed").initCause(new CertificateExpiredException());
+        };
+        ClusterHttp http = new ClusterHttp(
+                URI.create("https://127.0.0.1:1"),
+                url -> new NodeHttp(url, Optional.empty(), Duration.ofMinutes(1), expired));
+        assertThatExceptionOfType(UntrustedNodeException.class).isThrownBy(() -> http.get("/nodes"));
+
+        http.clock().answered(Duration.ZERO, Optional.of(Instant.now()));
+        assertThatExceptionOfType(UnreachableException.class)
+                .isThrownBy(() -> http.get("/nodes"))
+                .withMessageContaining("set the clock");
     }
 }

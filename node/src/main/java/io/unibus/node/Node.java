@@ -115,6 +115,9 @@ public final class Node {
         auditLog.follow(store);
         cluster.ifPresent(keeper -> shutdown.add("cluster monitor", STEP_LIMIT, keeper::close));
         cluster.ifPresent(ClusterKeeper::watch);
+        ClockKeeper clock = components.clockKeeper();
+        shutdown.add("clock", STEP_LIMIT, clock::close);
+        clock.start();
         RoomHistories histories = components.histories();
         shutdown.add("histories", STEP_LIMIT, histories::close);
         NodeFiles files = components.files();

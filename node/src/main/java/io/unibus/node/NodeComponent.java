@@ -58,6 +58,8 @@ interface NodeComponent {
 
     NodeFiles files();
 
+    ClockKeeper clockKeeper();
+
     HistoryCensus historyCensus();
 
     Optional<BackupKeeper> backups();

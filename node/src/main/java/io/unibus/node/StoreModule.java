@@ -23,8 +23,10 @@ import io.unibus.streams.history.shared.SharedBus;
 import io.unibus.streams.history.shared.SharedHistories;
 import io.unibus.streams.history.shared.SharedSubjects;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import javax.inject.Named;
@@ -62,7 +64,7 @@ final class StoreModule {
             @Named(DISK_SHARE) long diskShare,
             KeeperServices keepers,
             LongSupplier nanoTime,
-            InstantSource clock) {
+            NodeClock clock) {
         return RoomHistories.over(
                 new SharedBus(
                         account,
@@ -99,7 +101,7 @@ final class StoreModule {
             @Named(DISK_SHARE) long diskShare,
             KeeperServices keepers,
             LongSupplier nanoTime,
-            InstantSource clock) {
+            NodeClock clock) {
         return new NodeFiles(
                 store,
                 new FileStreams(account, nanoTime, config.opTimeout()),
@@ -112,6 +114,21 @@ final class StoreModule {
                 bus::isMigrating,
                 keepers,
                 clock);
+    }
+
+    @Provides
+    @Singleton
+    static NodeClock nodeClock(NodeConfig config, InstantSource host, LongSupplier nanoTime) {
+        return new NodeClock(host, nanoTime, config.cluster().isPresent());
+    }
+
+    @Provides
+    static ClockKeeper clockKeeper(NodeClock clock, NodeConfig config, Optional<ClusterKeeper> cluster) {
+        return new ClockKeeper(
+                clock,
+                config.dataDir(),
+                () -> cluster.map(keeper -> keeper.heartbeats().clockOffsets().values())
+                        .orElse(List.of()));
     }
 
     /** Returns the services of the keepers. A test that waits for a pass can shorten their period with a system property. */

@@ -93,10 +93,11 @@ final class BackupDirectory {
         return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions));
     }
 
-    /** Deletes the oldest complete backups beyond a number. Keeps the one just made, even if a wrong clock has dated others later. */
+    /** Deletes the oldest complete backups beyond a number. Those that a wrong clock has dated after the one just made go first. */
     void trim(int keep, Instant made) throws IOException {
         for (Instant old : times().stream()
                 .filter(time -> !time.equals(made))
+                .sorted(Comparator.comparing(made::isBefore))
                 .skip(keep - 1L)
                 .toList()) {
             Files.deleteIfExists(fileOf(old, SUFFIX));

@@ -140,6 +140,16 @@ class BackupKeeperTest {
         assertThat(names()).containsExactly("a-20261120T000000Z.unibus");
     }
 
+    @Test
+    void backupFromTheFutureDisplacesNoLaterOne() throws IOException {
+        BackupKeeper keeper = keeper(2);
+        after(Duration.ofDays(365), keeper);
+        after(Duration.ofDays(-365), keeper);
+        after(EVERY, keeper);
+
+        assertThat(names()).hasSize(2).allMatch(name -> name.startsWith("a-2026"));
+    }
+
     private BackupKeeper keeper(int keep) {
         BackupSource counted = (out, progress) -> {
             attempts++;

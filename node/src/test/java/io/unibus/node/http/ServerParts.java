@@ -47,6 +47,7 @@ import io.unibus.streams.history.HistoryLimits;
 import io.unibus.streams.history.TestHistories;
 import io.unibus.streams.history.shared.SharedHistories;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.streams.keeper.NodeClock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -129,6 +130,7 @@ public final class ServerParts {
         this.bus = new NodeBus(config, tls, random, clock, System::nanoTime, (state, reason) -> {}, denials);
         FileStreams fileStorage = new FileStreams(bus.child()::historyConnection, System::nanoTime, config.opTimeout());
         KeeperServices keepers = new KeeperServices(KeeperServices.DEFAULT_PERIOD, System::nanoTime);
+        NodeClock nodeClock = new NodeClock(clock, System::nanoTime, false);
         NodeFiles files = new NodeFiles(
                 store,
                 fileStorage,
@@ -138,7 +140,7 @@ public final class ServerParts {
                 FileCluster.STANDALONE,
                 bus::isMigrating,
                 keepers,
-                clock);
+                nodeClock);
         SharedHistories shared = TestHistories.of(store).shared();
         HistoryCensus census =
                 new HistoryCensus(config, bus, new FileIndex(System::nanoTime), shared, Optional.empty(), clock);
@@ -151,7 +153,7 @@ public final class ServerParts {
                 control,
                 new InvitationControl(control, store, clock),
                 new InvitationRedeemer(store, clock, System::nanoTime, busAuth, auditLog, endpoints -> {}),
-                new CallerAuthenticator(control, denials, config, clock, System::nanoTime),
+                new CallerAuthenticator(control, denials, config, nodeClock, System::nanoTime),
                 new RecentRoutes(
                         config,
                         new ActivityRecorder(bus, metrics.totals(), denials, busAuth, clock, System::nanoTime),

@@ -47,6 +47,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -107,7 +109,7 @@ final class FileStorageIT {
         RoomId room = rooms.create(Optional.empty(), RoomPolicy.DEFAULT.withQueue(TestQueue.POLICY))
                 .roomId();
         rooms.invite(room, BOB.endpoint(), MemberRole.MEMBER);
-        sweep = new FileSweep(store, storage, new FileIndex(System::nanoTime));
+        sweep = new FileSweep(store, storage, new FileIndex(System::nanoTime), System::nanoTime);
         queue = new TestQueue(account, room);
         alice = new TestFiles(node.client(ALICE), room);
         bob = new TestFiles(node.client(BOB), room);
@@ -390,5 +392,20 @@ final class FileStorageIT {
         }
         sweepAfter(Duration.ofMinutes(1));
         assertThat(storedChunks()).isEmpty();
+    }
+
+    @Test
+    void holdOfAnExportLapsesOnlyByTheKeepersMonotonicClock() {
+        alice.put(1, 1, WEEK);
+        AtomicLong nanos = new AtomicLong();
+        BooleanSupplier isExporting = ExportHold.watch(storage, nanos::get);
+        storage.records().put(Map.of("hold.dead", new byte[1]));
+        alice.delete(1);
+        sweepAfter(Duration.ofHours(1));
+        assertThat(storedChunks()).hasSize(1);
+        assertThat(isExporting.getAsBoolean()).isTrue();
+
+        nanos.set(Duration.ofMinutes(2).toNanos());
+        assertThat(isExporting.getAsBoolean()).isFalse();
     }
 }

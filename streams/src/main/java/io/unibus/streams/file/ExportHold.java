@@ -2,15 +2,18 @@ package io.unibus.streams.file;
 
 import io.unibus.store.thread.DaemonWorker;
 import io.unibus.streams.jetstream.Freshness;
-import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
+import io.unibus.streams.keeper.IdleWatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +26,8 @@ final class ExportHold implements AutoCloseable {
     private static final String PREFIX = "hold.";
     private static final Duration LIFETIME = Duration.ofMinutes(2);
     private static final long PERIOD_MILLIS = 20_000;
+
+    private record Renewal(String key, long sequence) {}
 
     private final String key = PREFIX + UUID.randomUUID();
     private final DaemonWorker worker = new DaemonWorker("file-hold");
@@ -44,22 +49,29 @@ final class ExportHold implements AutoCloseable {
         return hold;
     }
 
-    /** Returns whether any export runs, and removes the holds of those that have died. */
-    static boolean isTaken(FileStreams storage, Instant now) {
+    /** Returns a test of whether any export runs, which also removes the holds of those that have died. */
+    static BooleanSupplier watch(FileStreams storage, LongSupplier nanoTime) {
+        IdleWatch<Renewal> renewals = new IdleWatch<>(LIFETIME, nanoTime);
+        return () -> {
+            List<Renewal> present = renewalsIn(storage);
+            Set<Renewal> dead = renewals.idleAmong(present);
+            dead.forEach(hold -> storage.records().purge(List.of(hold.key()), hold.sequence()));
+            return dead.size() < present.size();
+        };
+    }
+
+    private static List<Renewal> renewalsIn(FileStreams storage) {
         List<String> keys = new ArrayList<>();
         var unused = storage.records().list(PREFIX + "*", Freshness.CONFIRMED, keys::add);
+        List<Renewal> renewals = new ArrayList<>();
         for (String key : keys) {
-            for (StreamRecord hold : storage.records()
+            storage.records()
                     .get(List.of(key), Freshness.CONFIRMED)
                     .orElseThrow()
-                    .values()) {
-                if (Duration.between(hold.time(), now).abs().compareTo(LIFETIME) < 0) {
-                    return true;
-                }
-                storage.records().purge(List.of(key), hold.sequence());
-            }
+                    .values()
+                    .forEach(hold -> renewals.add(new Renewal(key, hold.sequence())));
         }
-        return false;
+        return renewals;
     }
 
     boolean hasLapsed() {

@@ -2,11 +2,12 @@ package io.unibus.streams.file;
 
 import io.unibus.store.Store;
 import io.unibus.streams.jetstream.Freshness;
+import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.Chore;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.streams.keeper.NodeClock;
 import io.unibus.streams.keeper.PeriodicService;
 import java.time.Duration;
-import java.time.InstantSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ final class FileKeeper implements AutoCloseable {
     private final FileStreams storage;
     private final FileSweep sweep;
     private final FileCluster cluster;
-    private final InstantSource clock;
+    private final NodeClock clock;
 
     FileKeeper(
             Store store,
@@ -31,10 +32,10 @@ final class FileKeeper implements AutoCloseable {
             FileIndex index,
             FileCluster cluster,
             KeeperServices keepers,
-            InstantSource clock) {
+            NodeClock clock) {
         this.service = keepers.create("file", log);
         this.storage = storage.withLimit(REQUEST_LIMIT);
-        this.sweep = new FileSweep(store, this.storage, index);
+        this.sweep = new FileSweep(store, this.storage, index, keepers.nanoTime());
         this.cluster = cluster;
         this.clock = clock;
     }
@@ -44,16 +45,26 @@ final class FileKeeper implements AutoCloseable {
     }
 
     void freeSoon() {
-        service.wake(FILES, () -> sweep.free(Freshness.CONFIRMED, clock.instant()));
+        service.wake(FILES, () -> sweep.free(Freshness.CONFIRMED, clock.earliest()));
     }
 
     private void keep() {
-        boolean hasFiles = storage.exists();
+        boolean hasFiles = hasFiles();
         if (hasFiles && cluster.leads().getAsBoolean()) {
-            sweep.run(clock.instant());
+            sweep.run(clock.earliest());
             storage.raiseReplicas(cluster.replicas().getAsInt());
         } else if (hasFiles) {
-            sweep.follow(clock.instant());
+            sweep.follow(clock.earliest());
+        }
+    }
+
+    /** Returns false during an outage if no file was ever seen, since other keepers report the outage. */
+    private boolean hasFiles() {
+        try {
+            return storage.exists();
+        } catch (StreamUnavailableException e) {
+            log.debug("it is not known whether files exist: {}", e.getMessage());
+            return false;
         }
     }
 

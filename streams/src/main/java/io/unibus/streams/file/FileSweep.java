@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Moves files that are over through their last phases. It may stop between any two requests. Not thread-safe. */
 final class FileSweep {
@@ -22,13 +24,15 @@ final class FileSweep {
     private final FileStreams storage;
     private final FileIndex index;
     private final HeldFileSweep held;
+    private final BooleanSupplier isExporting;
     private Instant heldSweptAt = Instant.EPOCH;
 
-    FileSweep(Store store, FileStreams storage, FileIndex index) {
+    FileSweep(Store store, FileStreams storage, FileIndex index, LongSupplier nanoTime) {
         this.store = store;
         this.storage = storage;
         this.index = index;
-        this.held = new HeldFileSweep(storage);
+        this.isExporting = ExportHold.watch(storage, nanoTime);
+        this.held = new HeldFileSweep(storage, isExporting);
     }
 
     void run(Instant now) {
@@ -68,7 +72,7 @@ final class FileSweep {
         List<FileRecord> deleted = index.read(storage, freshness).stream()
                 .filter(file -> file.phase() == Phase.DELETED)
                 .toList();
-        if (deleted.isEmpty() || ExportHold.isTaken(storage, now)) {
+        if (deleted.isEmpty() || isExporting.getAsBoolean()) {
             return;
         }
         for (FileRecord file : deleted) {

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,11 +29,13 @@ final class HeldFileSweep {
     private static final Logger log = LoggerFactory.getLogger(HeldFileSweep.class);
 
     private final FileStreams storage;
+    private final BooleanSupplier isExporting;
 
     /** A record includes its revision, so any change of a file ends its entry. */
     private final Map<FileRecord, Instant> unneededSince = new HashMap<>();
 
-    HeldFileSweep(FileStreams storage) {
+    HeldFileSweep(FileStreams storage, BooleanSupplier isExporting) {
+        this.isExporting = isExporting;
         this.storage = storage;
     }
 
@@ -74,7 +77,7 @@ final class HeldFileSweep {
                 .filter(file ->
                         !unneededSince.getOrDefault(file, now).plus(GRACE).isAfter(now))
                 .toList();
-        if (!due.isEmpty() && !ExportHold.isTaken(storage, now)) {
+        if (!due.isEmpty() && !isExporting.getAsBoolean()) {
             due.forEach(file -> storage.replace(file.in(FileRecord.Phase.DELETED, now)));
         }
         return unneeded.values();

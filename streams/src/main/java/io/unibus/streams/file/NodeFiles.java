@@ -5,7 +5,7 @@ import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.KeeperServices;
-import java.time.InstantSource;
+import io.unibus.streams.keeper.NodeClock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -16,7 +16,7 @@ public final class NodeFiles implements AutoCloseable {
     private final FileIndex index;
     private final FileBudget budget;
     private final FileKeeper keeper;
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final BooleanSupplier isMigrating;
 
     /** @param diskBytes returns the disk space that the histories and the control plane leave for all files */
@@ -29,7 +29,7 @@ public final class NodeFiles implements AutoCloseable {
             FileCluster cluster,
             BooleanSupplier isMigrating,
             KeeperServices keepers,
-            InstantSource clock) {
+            NodeClock clock) {
         this.storage = storage;
         this.index = index;
         this.clock = clock;

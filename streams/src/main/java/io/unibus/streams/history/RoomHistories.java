@@ -20,8 +20,8 @@ import io.unibus.streams.history.stream.RecordPage;
 import io.unibus.streams.history.stream.RecordVisibility;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -61,7 +61,7 @@ public final class RoomHistories implements AutoCloseable {
             Duration opTimeout,
             KeeperServices keepers,
             LongSupplier nanoTime,
-            InstantSource clock) {
+            NodeClock clock) {
         LongSupplier disk = settings.diskBytes();
         this.store = store;
         this.division = new DiskDivision(settings.limits());
@@ -95,7 +95,7 @@ public final class RoomHistories implements AutoCloseable {
             Duration opTimeout,
             KeeperServices keepers,
             LongSupplier nanoTime,
-            InstantSource clock) {
+            NodeClock clock) {
         HistoryStreams streams = new JetStreamHistory(bus.account(), settings::subjects, nanoTime);
         return new RoomHistories(store, streams, bus, settings, opTimeout, keepers, nanoTime, clock);
     }

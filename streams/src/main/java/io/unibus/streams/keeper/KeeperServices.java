@@ -21,6 +21,10 @@ public final class KeeperServices {
         this.nanoTime = nanoTime;
     }
 
+    public LongSupplier nanoTime() {
+        return nanoTime;
+    }
+
     /** Returns a service without a thread so far. Its name appears in those of its threads, and as the label of a metric. */
     public PeriodicService create(String name, Logger log) {
         PeriodicService service = new PeriodicService(name, log, period, nanoTime);

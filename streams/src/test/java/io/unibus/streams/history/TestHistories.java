@@ -6,6 +6,7 @@ import io.unibus.store.Store;
 import io.unibus.streams.history.shared.SharedBus;
 import io.unibus.streams.history.shared.SharedSubjects;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.OptionalLong;
@@ -39,6 +40,6 @@ public final class TestHistories {
                 Duration.ofSeconds(2),
                 new KeeperServices(KeeperServices.DEFAULT_PERIOD, System::nanoTime),
                 System::nanoTime,
-                InstantSource.system());
+                new NodeClock(InstantSource.system(), System::nanoTime, false));
     }
 }

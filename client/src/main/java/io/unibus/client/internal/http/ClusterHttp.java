@@ -150,7 +150,11 @@ public final class ClusterHttp {
         String answered = ""; // says more than the silence of the others, as when the quorum is lost
         for (NodeHttp node : orderedNodes()) {
             try {
-                return request.apply(node);
+                T answer = request.apply(node);
+                if (!clock.isSettled()) { // the next node may have the right time
+                    putLast(node);
+                }
+                return answer;
             } catch (UnreachableException e) {
                 failure = Optional.of(answered.isEmpty() ? e : new UnreachableException(answered + e.getMessage(), e));
                 putLast(node);

@@ -155,7 +155,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
     public FileEngine files() {
         if (files.get() == null) {
             FileContext context = new FileContext(
-                    client.runtime(),
+                    client.checkedRuntime(),
                     epochs.orElseThrow(this::notEncrypted),
                     client.signer(),
                     client.control().files(room.roomId()),

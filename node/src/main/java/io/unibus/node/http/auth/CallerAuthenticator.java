@@ -17,7 +17,7 @@ import io.unibus.protocol.Headers;
 import io.unibus.protocol.MalformedException;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
-import java.time.InstantSource;
+import io.unibus.streams.keeper.NodeClock;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import javax.inject.Inject;
@@ -58,7 +58,7 @@ public final class CallerAuthenticator {
             ControlPlane controlPlane,
             DenialCounter denials,
             NodeConfig config,
-            InstantSource clock,
+            NodeClock clock,
             LongSupplier nanoTime) {
         this.controlPlane = controlPlane;
         this.denials = denials;

@@ -12,9 +12,9 @@ import io.unibus.protocol.EndpointSignatures;
 import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.RequestSignature;
 import io.unibus.protocol.SignedRequest;
+import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.function.LongSupplier;
 
@@ -30,14 +30,17 @@ final class SignatureVerifier {
     static final Duration TOLERANCE = Duration.ofSeconds(30);
 
     private final OwnAuthorities authorities;
-    private final InstantSource clock;
+    private final NodeClock clock;
     /** The start time in whole seconds, like the creation times of signatures. */
     private final Instant started;
+
+    private final long startedNanos;
+    private final LongSupplier nanoTime;
 
     private final NonceCache nonces;
     private final SignatureWatermark watermark;
 
-    SignatureVerifier(NodeConfig config, InstantSource clock, LongSupplier nanoTime) {
+    SignatureVerifier(NodeConfig config, NodeClock clock, LongSupplier nanoTime) {
         this(
                 new OwnAuthorities(config.tls().httpScheme(), config.http(), config.httpNames()),
                 SignatureWatermark.open(config.dataDir().resolve("http.latest")),
@@ -46,11 +49,13 @@ final class SignatureVerifier {
     }
 
     SignatureVerifier(
-            OwnAuthorities authorities, SignatureWatermark watermark, InstantSource clock, LongSupplier nanoTime) {
+            OwnAuthorities authorities, SignatureWatermark watermark, NodeClock clock, LongSupplier nanoTime) {
         this.authorities = authorities;
         this.watermark = watermark;
         this.clock = clock;
-        this.started = clock.instant().truncatedTo(ChronoUnit.SECONDS);
+        this.nanoTime = nanoTime;
+        this.started = clock.host().instant().truncatedTo(ChronoUnit.SECONDS);
+        this.startedNanos = nanoTime.getAsLong();
         this.nonces = new NonceCache(TOLERANCE.multipliedBy(2), nanoTime);
     }
 
@@ -145,7 +150,7 @@ final class SignatureVerifier {
     }
 
     private void requireRecent(Instant created) {
-        Instant now = clock.instant();
+        Instant now = clock.host().instant();
         if (Duration.between(created, now).abs().compareTo(TOLERANCE) > 0) {
             throw new InvalidSignatureException(
                     DenialReason.SIGNATURE_OUTDATED,
@@ -153,13 +158,24 @@ final class SignatureVerifier {
                             + now.truncatedTo(ChronoUnit.SECONDS) + ". They may differ by at most "
                             + TOLERANCE.toSeconds() + " s: set the clocks, or sign the request again.");
         }
-        if (created.isBefore(started) || !created.isAfter(watermark.previous())) {
+        if (mayPrecedeStart(created)) {
             throw new ProblemException(Problem.of(
                     503,
                     "node-restarted",
                     "The request may have been signed before this node restarted, so the node cannot tell whether"
                             + " it is a replay; nothing was done: sign it again, and retry."));
         }
+    }
+
+    /** Disregards the times that a clock has left which was ahead. They would refuse all requests until they have come. */
+    private boolean mayPrecedeStart(Instant created) {
+        long uptime = nanoTime.getAsLong() - startedNanos;
+        // Unlike the host's clock, this one cannot be set back to make old signatures valid again.
+        Instant latestPossible = clock.instant().plus(TOLERANCE);
+        watermark.lowerTo(latestPossible);
+        return (created.isBefore(started)
+                        && created.isBefore(clock.host().instant().minusNanos(uptime)))
+                || !created.isAfter(watermark.previous(latestPossible.minusNanos(uptime)));
     }
 
     private static String onlyField(RouteRequest request, String name) {

@@ -1,5 +1,6 @@
 package io.unibus.node.http.auth;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.unibus.cli.program.ExitCode;
 import io.unibus.cli.program.FatalException;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 
 /**
@@ -15,7 +17,12 @@ import java.time.Instant;
  * bytes, big endian: seconds since 1970. Thread-safe.
  */
 final class SignatureWatermark {
+    /** More than a node can be unsure of its own time after a restart. */
+    private static final Duration MARGIN = Duration.ofMinutes(2);
+
+    @GuardedBy("this")
     private final MappedByteBuffer file;
+
     private final Instant previous;
     private volatile long latest;
 
@@ -43,9 +50,13 @@ final class SignatureWatermark {
         }
     }
 
-    /** Returns the watermark of the previous process; the beginning of 1970 if there was none. */
-    Instant previous() {
-        return previous;
+    /**
+     * Returns the watermark of the previous process; the beginning of 1970 if there was none.
+     *
+     * @param limit replaces a watermark that a wrong clock has left far beyond it
+     */
+    Instant previous(Instant limit) {
+        return isFarAfter(limit, previous) ? limit : previous;
     }
 
     /** Raises the watermark to the creation time of a verified signature. Called before the request is answered. */
@@ -54,6 +65,18 @@ final class SignatureWatermark {
         if (seconds > latest) {
             raise(seconds);
         }
+    }
+
+    /** Lowers the watermark to the latest time that a signature can have now, if a wrong clock has left it far beyond that. */
+    synchronized void lowerTo(Instant limit) {
+        if (isFarAfter(limit, Instant.ofEpochSecond(latest))) {
+            latest = limit.getEpochSecond();
+            file.putLong(0, latest);
+        }
+    }
+
+    private static boolean isFarAfter(Instant limit, Instant time) {
+        return time.isAfter(limit.plus(MARGIN));
     }
 
     private synchronized void raise(long seconds) {

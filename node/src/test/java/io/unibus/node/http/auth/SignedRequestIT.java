@@ -3,6 +3,10 @@ package io.unibus.node.http.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.unibus.client.Identity;
+import io.unibus.client.internal.http.ClusterHttp;
+import io.unibus.client.internal.http.NodeHttp;
+import io.unibus.client.internal.http.RequestSigner;
+import io.unibus.client.internal.runtime.CheckedClock;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.control.DenialCounter;
@@ -18,6 +22,7 @@ import io.unibus.protocol.UserRole;
 import io.unibus.store.MemoryStore;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -28,6 +33,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -301,6 +307,37 @@ final class SignedRequestIT {
         assertThat(post().signedBy(alice, alice.endpoint(), Instant.now().plusSeconds(25), "0123456789abcdef")
                         .answer())
                 .isEqualTo("201");
+    }
+
+    @Test
+    void timeThatAClockAheadHasLeftRefusesRequestsOnlyForHalfAMinute() throws IOException {
+        Path latest = dataDir.resolve("http.latest");
+        long nextMonth = Instant.now().plus(30, ChronoUnit.DAYS).getEpochSecond();
+        Files.write(latest, ByteBuffer.allocate(Long.BYTES).putLong(nextMonth).array());
+        start(BusAuth.ENFORCE);
+
+        assertThat(post().signedBy(alice).answer()).isEqualTo("503 node-restarted");
+        assertThat(ByteBuffer.wrap(Files.readAllBytes(latest)).getLong())
+                .isLessThanOrEqualTo(Instant.now().plusSeconds(30).getEpochSecond());
+    }
+
+    @Test
+    void clientSignsByTheTimeThatTheNodeConfirms() {
+        start(BusAuth.ENFORCE);
+        AtomicReference<Duration> error = new AtomicReference<>(Duration.ofDays(-1));
+        CheckedClock clock = new CheckedClock(() -> Instant.now().plus(error.get()), System::nanoTime);
+        Duration limit = Duration.ofSeconds(20);
+        ClusterHttp http = new ClusterHttp(
+                URI.create(server.url().toString()),
+                url -> new NodeHttp(url, Optional.of(new RequestSigner(alice)), Optional.empty(), limit, limit),
+                clock);
+
+        for (Duration next : List.of(Duration.ZERO, Duration.ofDays(365))) { // a right jump, then a wrong one
+            error.set(next);
+            assertThat(clock.isSettled()).isFalse();
+            assertThat(http.get("/nodes")).isNotEmpty();
+            assertThat(clock.isSettled()).isTrue();
+        }
     }
 
     @ParameterizedTest

@@ -51,7 +51,8 @@ final class QueueTrimIT {
     private static int rooms;
 
     private TestQueue queue = create();
-    private InstantSource uploadClock = NOW;
+    private long nanos;
+    private final CatalogExpiry expiry = new CatalogExpiry(() -> nanos);
 
     @BeforeAll
     static void start(@TempDir Path directory) {
@@ -80,13 +81,13 @@ final class QueueTrimIT {
                 QueueAllowance.of(TestQueue.POLICY),
                 stream,
                 frames(stream),
-                uploadClock,
+                NOW,
                 Deadline.in(TestQueue.LIMIT, System::nanoTime),
                 () -> {});
     }
 
     private void trim(QueueStream stream, InstantSource clock) {
-        new QueueTrim(queue.room, TestQueue.POLICY, stream, frames(stream), clock).run();
+        new QueueTrim(queue.room, TestQueue.POLICY, stream, frames(stream), clock).run(expiry);
     }
 
     private Outcome<?> upload(QueueStream stream, long position, Long... pins) {
@@ -200,9 +201,14 @@ final class QueueTrimIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void uploadThatATrimOvertakesIsNotListed(boolean lapses) {
-        uploadClock = lapses ? NOW : LATER;
         atEveryRequest(
-                () -> trim(queue.stream, LATER),
+                () -> {
+                    if (lapses) {
+                        var unused = expiry.changeFor(queue.stream.catalog());
+                        nanos += CatalogExpiry.UPLOAD_LIFETIME.toNanos();
+                    }
+                    trim(queue.stream, LATER);
+                },
                 stream -> {
                     var unused = upload(stream, 8, 1L, 4L, 5L, 7L);
                 },
@@ -266,12 +272,14 @@ final class QueueTrimIT {
         trim(queue.stream, NOW);
         assertThat(queue.keys(QueueKeys.ALL_PARTS)).hasSize(2);
 
-        new TrimHold(queue.stream, LATER).renew();
+        nanos += CatalogExpiry.UPLOAD_LIFETIME.toNanos();
+        new TrimHold(queue.stream, NOW).renew(); // by another clock than the keeper's
         trim(queue.stream, LATER);
         assertThat(queue.keys(QueueKeys.ALL_PARTS)).hasSize(1);
         assertThat(queue.base()).isZero();
 
-        trim(queue.stream, InstantSource.offset(LATER, QueueCatalog.HOLD_LIFETIME));
+        nanos += QueueCatalog.HOLD_LIFETIME.toNanos();
+        trim(queue.stream, LATER);
         assertThat(queue.base()).isOne();
     }
 

@@ -17,6 +17,7 @@ import io.unibus.streams.history.stream.QueueStream;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -166,10 +167,16 @@ public final class QueueAccess {
         return Outcome.refused(new Rejection.UploadDropped());
     }
 
+    /** Replaces the time of a server whose clock may be wrong, by which the log would be trimmed too early or too late. */
+    private Instant plausible(Instant stored) {
+        Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
+        return Duration.between(stored, now).abs().compareTo(CatalogExpiry.UPLOAD_LIFETIME) > 0 ? now : stored;
+    }
+
     private Outcome<CheckpointUpload> publish(Endpoint uploader, CheckpointUpload upload, ManifestHead head) {
         StoredCheckpoint name = new StoredCheckpoint(head.position(), head.digest(), uploader);
         Optional<Checkpoint> checked =
-                frameTime(head).map(time -> new Checkpoint(name, upload, head.frameDigest(), time, 0));
+                frameTime(head).map(time -> new Checkpoint(name, upload, head.frameDigest(), plausible(time), 0));
         AtomicBoolean isAccepted = new AtomicBoolean();
         QueueCatalog catalog = update(present -> {
             QueueCatalog next = present.withoutUpload(upload.id());

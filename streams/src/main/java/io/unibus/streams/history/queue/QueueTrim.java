@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,10 +63,11 @@ final class QueueTrim {
     }
 
     /** Does what is due. It writes nothing if nothing is. Returns whether an export may have held it back. */
-    boolean run() {
+    boolean run(CatalogExpiry expiry) {
         QueueCatalog catalog = stream.read(Freshness.ANY).catalog();
-        if (!catalog.withoutExpired(clock.instant()).equals(catalog)) {
-            catalog = stream.update(present -> present.withoutExpired(clock.instant()));
+        UnaryOperator<QueueCatalog> expire = expiry.changeFor(catalog);
+        if (!expire.apply(catalog).equals(catalog)) {
+            catalog = stream.update(expire);
         }
         stream.freeParts(catalog);
         if (nextBase(catalog).isPresent()) {

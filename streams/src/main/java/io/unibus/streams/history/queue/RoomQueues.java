@@ -1,14 +1,17 @@
 package io.unibus.streams.history.queue;
 
 import io.unibus.protocol.Room;
+import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.history.stream.HistoryReader;
 import io.unibus.streams.history.stream.HistoryStreams;
 import io.unibus.streams.history.stream.QueueStream;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
-import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -20,8 +23,9 @@ public final class RoomQueues implements AutoCloseable {
     private final HistoryStreams streams;
     private final Duration opTimeout;
     private final LongSupplier nanoTime;
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final QueueKeeper keeper;
+    private final Map<RoomId, CatalogExpiry> expiries = new ConcurrentHashMap<>();
 
     public RoomQueues(
             Store store,
@@ -30,7 +34,7 @@ public final class RoomQueues implements AutoCloseable {
             Duration opTimeout,
             KeeperServices keepers,
             LongSupplier nanoTime,
-            InstantSource clock) {
+            NodeClock clock) {
         this.streams = streams;
         this.opTimeout = opTimeout;
         this.nanoTime = nanoTime;
@@ -55,13 +59,18 @@ public final class RoomQueues implements AutoCloseable {
 
     private boolean trim(Room room) {
         QueueStream stream = streams.queue(room.roomId(), () -> TRIM_LIMIT);
-        return new QueueTrim(
+        CatalogExpiry expiry = expiries.computeIfAbsent(room.roomId(), first -> new CatalogExpiry(nanoTime));
+        boolean isHeld = new QueueTrim(
                         room.roomId(),
                         room.policy().history().orElseThrow(),
                         stream,
                         framesOf(room, stream, TRIM_LIMIT),
-                        clock)
-                .run();
+                        clock::earliest)
+                .run(expiry);
+        if (expiry.isEmpty()) {
+            expiries.remove(room.roomId());
+        }
+        return isHeld;
     }
 
     private QueueFrames framesOf(Room room, QueueStream stream, Duration limit) {

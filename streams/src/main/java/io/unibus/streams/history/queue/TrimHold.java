@@ -34,7 +34,8 @@ public final class TrimHold implements AutoCloseable {
     /** Takes or renews the hold, if that is due. */
     public void renew() {
         Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-        if (now.isAfter(due)) {
+        // The clock may have been set back.
+        if (now.isAfter(due) || now.isBefore(due.minus(PERIOD.multipliedBy(2)))) {
             change(catalog -> catalog.withHold(id, new QueueCatalog.Hold(copied, now)));
             due = clock.instant().plus(PERIOD);
         }

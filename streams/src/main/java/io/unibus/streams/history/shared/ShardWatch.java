@@ -2,8 +2,8 @@ package io.unibus.streams.history.shared;
 
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.jetstream.StreamUnavailableException;
+import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -19,12 +19,15 @@ final class ShardWatch {
     /** The difference up to which the own clock is used, since it is more exact than an answer. */
     private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
+    /** The difference beyond which a leader's clock is not used. The times of a room never fall, so its error would stay. */
+    private static final Duration MAX_LEADER_ERROR = Duration.ofSeconds(30);
+
     /** The number of polls after which a shard is asked although no change of it was seen. */
     private static final int IDLE_POLLS = 30;
 
     private final ShardStreams streams;
     private final LongSupplier nanoTime;
-    private final InstantSource clock;
+    private final NodeClock clock;
     private final Map<Integer, Watched> shards = new ConcurrentHashMap<>();
     private final AtomicLong bytes = new AtomicLong();
 
@@ -93,13 +96,15 @@ final class ShardWatch {
         synchronized OptionalLong millis() {
             long own = clock.millis();
             long leader = leaderMillis + TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - polledAtNanos);
+            long difference = Math.abs(own - leader);
+            boolean isLeaderWrong = difference > MAX_LEADER_ERROR.toMillis() && clock.isChecked();
             return leaderMillis == 0
                     ? OptionalLong.empty()
-                    : OptionalLong.of(Math.abs(own - leader) <= TOLERANCE.toMillis() ? own : leader);
+                    : OptionalLong.of(difference <= TOLERANCE.toMillis() || isLeaderWrong ? own : leader);
         }
     }
 
-    ShardWatch(ShardStreams streams, LongSupplier nanoTime, InstantSource clock) {
+    ShardWatch(ShardStreams streams, LongSupplier nanoTime, NodeClock clock) {
         this.streams = streams;
         this.nanoTime = nanoTime;
         this.clock = clock;
@@ -123,7 +128,7 @@ final class ShardWatch {
     long cautiousMillis() {
         return shards.values().stream()
                 .flatMapToLong(shard -> shard.millis().stream())
-                .reduce(clock.millis(), Math::min);
+                .reduce(clock.earliest().toEpochMilli(), Math::min);
     }
 
     /** Returns the time by the clock of a shard's leader, which a stream of its own would use too; empty until it has answered. */

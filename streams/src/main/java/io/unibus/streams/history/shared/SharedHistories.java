@@ -13,8 +13,8 @@ import io.unibus.streams.history.stream.HistoryMessages;
 import io.unibus.streams.history.stream.HistoryMissingException;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import io.unibus.streams.keeper.KeeperServices;
+import io.unibus.streams.keeper.NodeClock;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -59,7 +59,7 @@ public final class SharedHistories implements AutoCloseable {
             Function<Map<RoomPayer, Long>, Set<RoomPayer>> exhausted,
             KeeperServices keepers,
             LongSupplier nanoTime,
-            InstantSource clock) {
+            NodeClock clock) {
         ShardStreams streams = new ShardStreams(bus.account(), nanoTime);
         this.store = store;
         this.nanoTime = nanoTime;

@@ -30,7 +30,6 @@ import java.util.stream.Stream;
 public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload> uploads, Map<String, Hold> holds) {
     public static final QueueCatalog EMPTY = new QueueCatalog(0, List.of(), List.of(), Map.of());
     public static final Duration HOLD_LIFETIME = Duration.ofSeconds(5);
-    static final Duration UPLOAD_LIFETIME = Duration.ofMinutes(2);
 
     /**
      * A complete upload.
@@ -187,21 +186,16 @@ public record QueueCatalog(long base, List<Checkpoint> checkpoints, List<Upload>
         return new QueueCatalog(base, checkpoints, uploads, others);
     }
 
-    public QueueCatalog withoutExpired(Instant now) {
+    public QueueCatalog without(Set<Hold> endedHolds, Set<Upload> endedUploads) {
         Map<String, Hold> live = new HashMap<>(holds);
-        live.values().removeIf(hold -> !isWithin(HOLD_LIFETIME, hold.activeAt(), now));
+        live.values().removeAll(endedHolds);
         return new QueueCatalog(
                 base,
                 checkpoints,
                 uploads.stream()
-                        .filter(upload -> isWithin(UPLOAD_LIFETIME, upload.activeAt(), now))
+                        .filter(upload -> !endedUploads.contains(upload))
                         .toList(),
                 live);
-    }
-
-    /** Compares in both directions, so that the time of a clock that is far ahead does not last for ever. */
-    private static boolean isWithin(Duration lifetime, Instant time, Instant now) {
-        return Duration.between(time, now).abs().compareTo(lifetime) < 0;
     }
 
     public byte[] encode() {

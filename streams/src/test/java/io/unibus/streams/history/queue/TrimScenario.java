@@ -58,7 +58,8 @@ final class TrimScenario {
         time.repeat(200, this::append);
         for (int node = 0; node < 3; node++) {
             InstantSource clock = InstantSource.offset(this::now, Duration.ofMillis(time.below(2_000) - 1_000L));
-            repeat("keeper" + node, 1_500, () -> new QueueTrim(ROOM, POLICY, streams, frames, clock).run());
+            CatalogExpiry expiry = new CatalogExpiry(() -> time.nanos() + skipped.toNanos());
+            repeat("keeper" + node, 1_500, () -> new QueueTrim(ROOM, POLICY, streams, frames, clock).run(expiry));
             Endpoint member = Endpoint.ofPublicKey(Sha256Digest.of(new byte[node]));
             repeat("member" + node, 2_000, () -> checkpoint(member));
         }

@@ -1,0 +1,74 @@
+package io.unibus.node;
+
+import io.unibus.store.thread.DaemonWorker;
+import io.unibus.streams.keeper.NodeClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Checks the {@link NodeClock} once a second, and keeps its memory in a file. Thread-safe; closed by whoever started it. */
+final class ClockKeeper implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ClockKeeper.class);
+
+    private final DaemonWorker worker = new DaemonWorker("clock");
+    private final NodeClock clock;
+    private final Path file;
+    private final Supplier<Collection<Duration>> offsets;
+
+    ClockKeeper(NodeClock clock, Path dataDirectory, Supplier<Collection<Duration>> offsets) {
+        this.clock = clock;
+        this.file = dataDirectory.resolve("clock.latest");
+        this.offsets = offsets;
+    }
+
+    void start() {
+        load();
+        save();
+        var unused = worker.scheduleWithFixedDelay(() -> clock.check(offsets.get()), 1, 1, TimeUnit.SECONDS);
+        var unusedToo = worker.scheduleWithFixedDelay(this::save, 1, 1, TimeUnit.MINUTES);
+    }
+
+    private void load() {
+        try {
+            List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+            if (lines.size() == 3) {
+                clock.resume(new NodeClock.Memory(
+                        Instant.parse(lines.get(0)), Instant.parse(lines.get(1)), Duration.parse(lines.get(2))));
+            }
+        } catch (IOException | DateTimeParseException e) {
+            log.warn("{} cannot be read, so the clock of this host is taken to be right: {}", file, e.getMessage());
+        }
+    }
+
+    private void save() {
+        NodeClock.Memory memory = clock.memory();
+        Path next = file.resolveSibling(file.getFileName() + ".tmp");
+        try {
+            Files.writeString(
+                    next,
+                    memory.proven() + "\n" + memory.candidate() + "\n" + memory.served() + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.TRUNCATE_EXISTING,
+                    StandardOpenOption.DSYNC);
+            Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) { // an older time only delays deletions
+            log.debug("{} was not written: {}", file, e.getMessage());
+        }
+    }
+
+    @Override
+    public void close() {
+        worker.end();
+    }
+}
