@@ -36,7 +36,7 @@ record ClientRequest(String method, String target, boolean isHttp11, List<HttpFi
      * @throws HttpProblem when the head is malformed or too large
      */
     static ClientRequest read(SessionInputBuffer buffer, InputStream socket) throws IOException {
-        InputStream input = new HeadInput(socket);
+        InputStream input = new FramedInput(socket, MAX_HEAD_BYTES);
         try {
             CharArrayBuffer text = new CharArrayBuffer(128);
             while (text.isEmpty()) {
@@ -100,12 +100,13 @@ record ClientRequest(String method, String target, boolean isHttp11, List<HttpFi
         return HttpField.elements(fields, name).contains(element);
     }
 
-    /** Limits a head, and fails at the end of the stream, which the parser would take for the end of the head. */
-    private static final class HeadInput extends FilterInputStream {
-        private int left = MAX_HEAD_BYTES;
+    /** Limits a head, and fails at the end of the stream, which the parsers would take for the end of a head or of a chunk's length. */
+    static final class FramedInput extends FilterInputStream {
+        private long left;
 
-        HeadInput(InputStream input) {
+        FramedInput(InputStream input, long most) {
             super(input);
+            this.left = most;
         }
 
         @Override
@@ -113,7 +114,7 @@ record ClientRequest(String method, String target, boolean isHttp11, List<HttpFi
             if (left == 0) {
                 throw new MessageConstraintException("the head is too large");
             }
-            int length = in.read(bytes, offset, Math.min(most, left));
+            int length = in.read(bytes, offset, (int) Math.min(most, left));
             if (length < 0) {
                 throw new EOFException("the client has closed the connection");
             }

@@ -62,7 +62,7 @@ final class ClientSocket implements AutoCloseable {
     /** Returns the body of the last request, which throws if it is truncated. */
     InputStream body(ClientRequest request) {
         return request.length() == ForwardRequest.UNKNOWN_LENGTH
-                ? new ChunkedInputStream(received, input, LIMITS)
+                ? new ChunkedInputStream(received, new ClientRequest.FramedInput(input, Long.MAX_VALUE), LIMITS)
                 : new ContentLengthInputStream(received, input, request.length());
     }
 

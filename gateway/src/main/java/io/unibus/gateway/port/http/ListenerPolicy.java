@@ -19,7 +19,7 @@ record ListenerPolicy(Optional<BearerToken> token) {
      */
     RequestHead admit(ClientRequest request) {
         String host = request.field("host").orElse("");
-        SourceCheck.require(host, request.field("origin"));
+        SourceCheck.require(host, isOwnForm(request) ? Optional.empty() : request.field("origin"));
         if (isEmbeddedElsewhere(request)) {
             throw new HttpProblem(403, "foreign-origin", "Web pages of another origin may not use this server.");
         }
@@ -35,6 +35,12 @@ record ListenerPolicy(Optional<BearerToken> token) {
                 .toList();
         return new RequestHead(
                 request.method(), request.target(), fields, request.length(), request.isWebSocket(), "http://" + host);
+    }
+
+    /** Detects a form of the port's own page under {@code Referrer-Policy: no-referrer}. No page can set {@code Sec-Fetch-Site}. */
+    private static boolean isOwnForm(ClientRequest request) {
+        return request.field("origin").equals(Optional.of("null"))
+                && request.field("sec-fetch-site").equals(Optional.of("same-origin"));
     }
 
     /** Detects the images, scripts and frames of a foreign page, which a browser requests without {@code Origin}. Links pass. */

@@ -23,6 +23,8 @@ public final class TargetServer {
             "(caller-.*|x-forwarded-.*|forwarded|x-real-ip|x-original-url|x-rewrite-url)".replace("-", "[^a-z0-9]"),
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern COOKIE_DOMAIN = Pattern.compile("(?i);\\s*domain\\s*=[^;]*");
+
     private final URI url;
     private final String prefix;
     private final String origin;
@@ -105,7 +107,14 @@ public final class TargetServer {
                 response.reason(),
                 response.fields().stream()
                         .map(field -> field.is("location") ? move(field, origin, request.origin()) : field)
+                        .map(field -> field.is("set-cookie") ? withoutDomain(field) : field)
                         .toList());
+    }
+
+    /** Binds a cookie to the listener's host. A browser would drop one for the server's domain. */
+    private static HttpField withoutDomain(HttpField cookie) {
+        return new HttpField(
+                cookie.name(), COOKIE_DOMAIN.matcher(cookie.value()).replaceAll(""));
     }
 
     private static HttpField move(HttpField field, String from, String to) {

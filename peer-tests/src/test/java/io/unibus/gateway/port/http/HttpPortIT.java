@@ -12,6 +12,7 @@ import io.unibus.gateway.forward.HttpField;
 import io.unibus.gateway.loopback.BearerToken;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -103,6 +104,30 @@ final class HttpPortIT {
     }
 
     @Test
+    void ownFormWithoutAReferrerPassesAndGetsItsCookie() throws IOException {
+        Wire client = scene.connect(port).post("/", "user=a", "Origin: null", "Sec-Fetch-Site: same-origin");
+        Wire served = scene.accept(server);
+        assertThat(served.message()).contains("|Origin: null|");
+        served.send("HTTP/1.1 200 OK|Set-Cookie: domain=a; Domain=app.example; Path=/|Content-Length: 0||");
+        assertThat(client.head()).contains("|Set-Cookie: domain=a; Path=/|");
+    }
+
+    @Test
+    void uploadThatEndsWithinAChunkLengthIsNotCompleted() throws IOException {
+        Wire client = scene.connect(port)
+                .request("POST /", "Transfer-Encoding: chunked")
+                .send("003|one|");
+        Wire served = scene.accept(server);
+        served.until("one|");
+        client.send("00").socket().shutdownOutput();
+        try {
+            assertThat(served.rest()).isEmpty();
+        } catch (SocketException e) {
+            assertThat(e).hasMessageContaining("reset");
+        }
+    }
+
+    @Test
     void bothBodiesStreamAtOnce() throws IOException {
         Wire client = scene.connect(port).request("POST /", "Transfer-Encoding: chunked", "Expect: 100-continue");
         assertThat(client.head()).isEqualTo("HTTP/1.1 100 Continue||");
@@ -187,6 +212,7 @@ final class HttpPortIT {
         "403, GET / HTTP/1.1",
         "403, GET / HTTP/1.1|Host: localhost:1|Origin: http://localhost:2",
         "403, GET / HTTP/1.1|Host: localhost|Origin: null",
+        "403, POST / HTTP/1.1|Host: localhost|Origin: null|Sec-Fetch-Site: cross-site|Sec-Fetch-Dest: document",
         "403, GET / HTTP/1.1|Host: localhost|Sec-Fetch-Site: cross-site|Sec-Fetch-Dest: image",
         "400, POST / HTTP/1.1|Host: localhost|Content-Length: 1|Transfer-Encoding: chunked",
         "400, POST / HTTP/1.1|Host: localhost|Content-Length: -1",
