@@ -126,6 +126,11 @@ public final class JetStreamClient {
         }
     }
 
+    /** Returns whether the server is part of a cluster, in which the leaders of streams can change. */
+    public boolean isInCluster(Duration limit) {
+        return requests.isInCluster(limit);
+    }
+
     /** Returns whether the first server that answers knows a stream. */
     public boolean exists(String stream, Duration limit) {
         return requests.exchange(

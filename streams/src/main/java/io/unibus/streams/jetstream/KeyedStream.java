@@ -157,7 +157,7 @@ public final class KeyedStream {
 
     /** Returns the sequence of a new barrier; 0 for a server without a cluster, which needs none. */
     private long writeBarrier() {
-        return client.requests().isInCluster(limit.get())
+        return client.isInCluster(limit.get())
                 ? JsonValueUtils.readLong(ask(prefix + BARRIER, new byte[0]), "seq", Long.MAX_VALUE)
                 : 0;
     }

@@ -47,7 +47,8 @@ final class LeaderAnswer {
         String leader = JsonValueUtils.readString(cluster, "leader", "");
         List<JsonValue> others = JsonValueUtils.readArray(cluster, "replicas");
         long silent = others.stream()
-                .filter(other -> JsonValueUtils.readLong(other, "active", 0) > LEASE.toNanos())
+                .mapToLong(other -> JsonValueUtils.readLong(other, "active", 0))
+                .filter(nanos -> nanos == 0 || nanos > LEASE.toNanos()) // 0: this leader has never heard it
                 .count();
         return !leader.isEmpty()
                 && others.stream().noneMatch(other -> leader.equals(JsonValueUtils.readString(other, "name")))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.StreamConfiguration;
+import io.unibus.client.BusRoom;
 import io.unibus.client.Identity;
 import io.unibus.client.UnibusClient;
 import io.unibus.node.TestNode;
@@ -38,6 +39,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -109,6 +111,28 @@ final class FailingHistoryIT {
             assertThat(again.exitCode()).as(again.err()).isZero();
             assertThat(again.out())
                     .contains("1 messages of 2 histories", "1 were there already", "\n0 records written");
+        }
+    }
+
+    @Test
+    void endThatTheFirstReadingLacksIsExported() {
+        RoomPolicy policy = new RoomPolicy(true).withHistory(KEPT);
+        try (UnibusClient client = UnibusClient.builder(node.http())
+                .identity(Identity.generate(new SecureRandom()))
+                .stateless()
+                .connect()) {
+            BusRoom room = client.createRoom(Optional.empty(), policy);
+            room.publish("seen").join();
+            try (HistoryExport export = HistoryExport.begin(
+                    account,
+                    Optional.of(directory),
+                    TransferStreams.TIMEOUT,
+                    streams -> room.publish("missed").join().position().isPresent())) {
+                assertThat(export.count(Map.of(room.id(), new PlacedPolicy(policy, OptionalInt.empty()))))
+                        .hasValue(2);
+            } finally {
+                room.delete();
+            }
         }
     }
 

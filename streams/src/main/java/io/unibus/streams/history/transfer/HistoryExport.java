@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * The histories of a bus, each up to the message that was its last when the export began. Peers may go on sending. Every
@@ -54,13 +55,21 @@ public final class HistoryExport implements AutoCloseable {
     }
 
     static HistoryExport begin(ConnectionSource account, Optional<Path> scratch, Duration timeout) {
+        return begin(account, scratch, timeout, TransferStreams::outwaitDeposedLeaders);
+    }
+
+    /** @param pause waits after the first reading of the ends, and returns whether a second one is needed */
+    static HistoryExport begin(
+            ConnectionSource account, Optional<Path> scratch, Duration timeout, Predicate<TransferStreams> pause) {
         HistoryExport export = new HistoryExport(account, timeout);
         // One by one: the list of all streams silently leaves out those without a leader.
         Set<String> names = export.streams.names();
         export.hasFiles = names.contains(StreamNames.FILE_RECORDS);
         try {
-            names.forEach(name -> BusSubjects.roomOfHistory(name).ifPresent(export::fixEnd));
-            names.forEach(name -> StreamNames.shardOf(name).ifPresent(export.shared::fixEnd));
+            export.fixEnds(names);
+            if (scratch.isPresent() && !names.isEmpty() && pause.test(export.streams)) {
+                export.fixEnds(names);
+            }
             scratch.ifPresent(directory -> names.forEach(
                     name -> StreamNames.queueOf(name).ifPresent(room -> export.copyQueue(room, directory))));
         } catch (RuntimeException e) {
@@ -77,8 +86,10 @@ public final class HistoryExport implements AutoCloseable {
 
     private void copyQueue(RoomId room, Path directory) {
         try {
-            if (ranges.remove(room) != null) {
-                QueueCopy copy = TransferStreams.copying(room, () -> QueueCopy.take(room, streams, directory));
+            HistoryRange fixed = ranges.remove(room);
+            if (fixed != null) {
+                QueueCopy copy =
+                        TransferStreams.copying(room, () -> QueueCopy.take(room, fixed.last(), streams, directory));
                 queues.put(room, copy);
                 ranges.put(room, copy.range());
                 copy.flaw().ifPresent(flaw -> failures.put(room, new HistoryFailure(room, flaw)));
@@ -117,10 +128,22 @@ public final class HistoryExport implements AutoCloseable {
         shared.failed(room);
     }
 
+    /** Reads the end of each stream that has not failed. Of two readings the greater counts, since a deposed leader gives an old one. */
+    private void fixEnds(Set<String> names) {
+        names.forEach(name -> BusSubjects.roomOfHistory(name)
+                .filter(room -> !failures.containsKey(room))
+                .ifPresent(this::fixEnd));
+        names.forEach(name -> StreamNames.shardOf(name).ifPresent(shared::fixEnd));
+    }
+
     private void fixEnd(RoomId room) {
+        HistoryRange earlier = ranges.remove(room);
         try {
             // After one failure, elections have had their time.
-            streams.stateOfListed(room, failures.isEmpty()).ifPresent(found -> ranges.put(room, found.range()));
+            streams.stateOfListed(room, failures.isEmpty())
+                    .map(found ->
+                            earlier != null && earlier.last() > found.range().last() ? earlier : found.range())
+                    .ifPresent(range -> ranges.put(room, range));
         } catch (StoreUnavailableException e) {
             fail(room, e);
         }

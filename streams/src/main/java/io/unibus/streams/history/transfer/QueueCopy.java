@@ -51,16 +51,17 @@ final class QueueCopy implements AutoCloseable {
     /**
      * Copies a queue, and does so again if the copy has a {@link #flaw}.
      *
+     * @param knownEnd a position that the log has reached, whatever a deposed leader says
      * @throws StreamUnavailableException when the servers do not answer, or the file cannot be written
      */
-    static QueueCopy take(RoomId room, TransferStreams streams, Path directory) {
+    static QueueCopy take(RoomId room, long knownEnd, TransferStreams streams, Path directory) {
         QueueStream stream = streams.queue(room);
         long bytes = stream.bytes() + stream.log().bytes();
         try (TrimHold hold = new TrimHold(stream, InstantSource.system())) {
             for (int attempt = 1; ; attempt++) {
                 QueueCopy copy = new QueueCopy(room, streams, hold, QueueSpool.in(directory, bytes));
                 try {
-                    copy.fill();
+                    copy.fill(knownEnd);
                 } catch (IOException | RuntimeException e) {
                     copy.close();
                     throw e;
@@ -91,12 +92,14 @@ final class QueueCopy implements AutoCloseable {
         return spool.readAfter(new QueueEntry(QueueKeys.CATALOG, catalog.encode()));
     }
 
-    private void fill() throws IOException {
+    private void fill(long knownEnd) throws IOException {
         hold.moveTo(0);
         QueueCatalog catalog = stream.catalog();
         range = new HistoryRange(
                 catalog.base() + 1,
-                Math.max(catalog.newest(), stream.log().range().last()));
+                Math.max(
+                        Math.max(knownEnd, catalog.newest()),
+                        stream.log().range().last()));
         PinSet pins = readPins(catalog);
         // The newest first, since further uploads thin them out.
         for (int index = catalog.checkpoints().size() - 1; index >= 0; index--) {

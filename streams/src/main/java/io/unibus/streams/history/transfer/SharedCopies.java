@@ -65,7 +65,9 @@ final class SharedCopies implements HistoryCopies {
 
     /** Fixes the end of all histories in a shard. */
     void fixEnd(int shard) {
-        lastSequence(shard).ifPresent(end -> ends.put(shard, end));
+        if (!silent.containsKey(shard)) {
+            lastSequence(shard).ifPresent(end -> ends.merge(shard, end, Math::max));
+        }
     }
 
     private Optional<Long> lastSequence(int shard) {

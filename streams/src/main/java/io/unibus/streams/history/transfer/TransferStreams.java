@@ -47,6 +47,9 @@ final class TransferStreams implements HistoryCopies {
     /** Longer than an election, and than the time after which a server gives up a restore whose client has died. */
     static final Duration TIMEOUT = Duration.ofSeconds(20);
 
+    /** Longer than a deposed leader passes for the current one when it wakes from a pause and reads old replies. */
+    private static final Duration DEPOSITION = Duration.ofSeconds(4);
+
     private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
     private final ConnectionSource account;
@@ -62,6 +65,21 @@ final class TransferStreams implements HistoryCopies {
         this.client = new JetStreamClient(account, System::nanoTime);
         this.streams = new JetStreamHistory(account, () -> subjects, System::nanoTime);
         this.reader = new HistoryReader(streams, System::nanoTime, timeout);
+    }
+
+    /** Waits until the answers of a leader that is deposed now no longer count. Returns false at once outside a cluster. */
+    boolean outwaitDeposedLeaders() {
+        String failure = "the ends of the histories cannot be confirmed";
+        if (!explaining(failure, () -> client.isInCluster(timeout))) {
+            return false;
+        }
+        try {
+            Thread.sleep(DEPOSITION.toMillis());
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable(failure, "interrupted");
+        }
     }
 
     Set<String> names() {
