@@ -22,6 +22,7 @@ import io.unibus.node.bus.system.ConnectionId;
 import io.unibus.node.bus.system.ControlConnection;
 import io.unibus.node.bus.system.ServerRequests;
 import io.unibus.node.bus.system.ServerStatistics;
+import io.unibus.node.bus.system.TrafficMeter;
 import io.unibus.node.config.BusAuth;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
@@ -65,6 +66,7 @@ public final class BusChild {
     private final SecureRandom random;
     private final StateListener listener;
     private final ServerRequests servers;
+    private final TrafficMeter traffic = new TrafficMeter();
     private final ReceiptWatch receipts;
     private final ChildConfig childConfig;
     private final ClusterTroubles troubles;
@@ -290,11 +292,14 @@ public final class BusChild {
     }
 
     private boolean isOwnConnection(ConnectionId id) {
+        return ownConnection().equals(Optional.of(id));
+    }
+
+    private Optional<ConnectionId> ownConnection() {
         return Optional.ofNullable(running)
                 .flatMap(now -> now.peers().connection())
                 .map(Connection::getServerInfo)
-                .filter(info -> id.equals(new ConnectionId(info.getServerId(), info.getClientId())))
-                .isPresent();
+                .map(info -> new ConnectionId(info.getServerId(), info.getClientId()));
     }
 
     private static Connection connection(ControlConnection login) {
@@ -436,8 +441,14 @@ public final class BusChild {
 
     /** Returns the traffic of the peers that use this node; empty when the child does not answer within 2 s. */
     public Optional<AccountTraffic> peerTraffic() {
-        return askChild(id -> servers.traffic(config.name(), BusAccounts.PEERS))
-                .map(AccountTraffic::withoutOwnConnection);
+        return askChild(
+                id -> servers.traffic(config.name(), BusAccounts.PEERS).thenCombine(ownTraffic(), traffic::add));
+    }
+
+    private CompletableFuture<AccountTraffic> ownTraffic() {
+        return ownConnection()
+                .map(servers::traffic)
+                .orElseGet(() -> CompletableFuture.completedFuture(AccountTraffic.NONE));
     }
 
     private <T> Optional<T> askChild(Function<String, CompletableFuture<T>> request) {

@@ -33,9 +33,17 @@ public record AccountTraffic(long connections, long messagesIn, long messagesOut
                 - JsonValueUtils.readLong(JsonValueUtils.readObject(all, "routes"), unit, 0);
     }
 
-    /** Returns this with one connection less, which is the node's. */
-    public AccountTraffic withoutOwnConnection() {
-        return new AccountTraffic(Math.max(0, connections - 1), messagesIn, messagesOut, bytesIn, bytesOut);
+    /** Reads the answer to a {@code CONNZ} request for one connection. */
+    static AccountTraffic ofConnection(JsonValue answer) {
+        return JsonValueUtils.readArray(JsonValueUtils.readObject(answer, "data"), "connections").stream()
+                .findFirst()
+                .map(one -> new AccountTraffic(
+                        1,
+                        JsonValueUtils.readLong(one, "in_msgs", 0),
+                        JsonValueUtils.readLong(one, "out_msgs", 0),
+                        JsonValueUtils.readLong(one, "in_bytes", 0),
+                        JsonValueUtils.readLong(one, "out_bytes", 0)))
+                .orElse(NONE);
     }
 
     /** Returns the traffic since an earlier reading; all of it if the server has restarted meanwhile. */

@@ -79,6 +79,12 @@ public final class ServerRequests {
                 });
     }
 
+    /** Returns the traffic of one connection; none if it is gone. Fails when its server does not answer. */
+    public CompletableFuture<AccountTraffic> traffic(ConnectionId connection) {
+        return request(connection.serverId(), "CONNZ", "{\"cid\":" + connection.number() + "}", LIMIT)
+                .thenApply(AccountTraffic::ofConnection);
+    }
+
     /** Returns the client ids of the open connections of an account's users to a server. */
     public Set<Long> connections(String serverId, String account) throws ExecutionException, InterruptedException {
         return subscriptionCounts(serverId, account).keySet();

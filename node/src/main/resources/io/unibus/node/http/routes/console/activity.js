@@ -21,7 +21,7 @@ const rate = (sample, ...counts) => counts.map(Number).reduce((sum, count) => su
  * @type {Chart[]}
  */
 const CHARTS = [
-  { title: 'Messages, in and out', unit: '/s', format: rounded, read: (one) => rate(one, one.messages_in, one.messages_out) },
+  { title: 'Frames, in and out', unit: '/s', format: rounded, read: (one) => rate(one, one.messages_in, one.messages_out) },
   { title: 'Bytes, in and out', unit: '/s', format: size, read: (one) => rate(one, one.bytes_in, one.bytes_out) },
   { title: 'Connections', unit: '', format: rounded, read: (one) => Number(one.connections) },
   { title: 'Requests', unit: '/s', format: rounded, read: (one) => rate(one, one.requests) },

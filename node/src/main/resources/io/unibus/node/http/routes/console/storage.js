@@ -94,7 +94,7 @@ function historiesState(histories) {
 
 /** @param {Histories} histories */
 function usage({ count, messages, bytes, max_bytes: limit }) {
-  const text = `Histories hold ${counted(messages, 'message')}: ${size(bytes)} of ${size(limit)}`;
+  const text = `Histories hold ${counted(messages, 'frame')}: ${size(bytes)} of ${size(limit)}`;
   return count > 0 && html('p', { class: 'usage quiet' }, text, meter(bytes, limit));
 }
 

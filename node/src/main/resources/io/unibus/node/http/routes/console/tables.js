@@ -106,7 +106,7 @@ function history({ history, queue }) {
     ? [
         `${size(usage.bytes)} of ${size(limit)}`,
         meter(usage.bytes, limit),
-        html('small', {}, queue ? kind : `${counted(usage.messages, 'message')}, ${kind}`),
+        html('small', {}, queue ? kind : `${counted(usage.messages, 'frame')}, ${kind}`),
       ]
     : [`up to ${size(limit)}`, html('small', {}, kind)];
 }
