@@ -70,6 +70,29 @@ final class ClientPromisesTest {
     }
 
     @Test
+    void aReaderThatBeginsBetweenTwoFramesOfAnEndedEpochRefusesTheSecond() {
+        SimulatedRoom room = startIn(withHistory(true));
+        say(bob, room, "first");
+        say(carol, room, "second");
+        for (SimulatedPeer late : List.of(bob, carol)) {
+            late.network.uploadEndsAt = time.nanos() + Duration.ofMillis(500).toNanos();
+            var unused = late.publish(room, late.name);
+        }
+        alice.rekey(room);
+        alice.rekey(room);
+        say(alice, room, "overtakes");
+        settle();
+        assertThat(room.history().entries().subList(3, 5)).noneMatch(entry -> entry.isAccepted());
+
+        var reader = alice.subscribeAfter(room, 4);
+
+        settle();
+        assertThat(reader.deliveries())
+                .extracting(got -> got.message().text())
+                .containsExactlyInAnyOrder("bob", "carol");
+    }
+
+    @Test
     void wrongClocksChangeNothingThatAHistoryGives() {
         SimulatedRoom room = startIn(withHistory(true));
         alice.process().setClockError(Duration.ofHours(-1));

@@ -92,12 +92,18 @@ final class EncryptedHistoryDecoder implements HistoryDecoder {
             FrameHeader header = SealedFrame.parse(stored.bytes()).header();
             replays.requireNew(header);
             return header.time().isBefore(stored.storedAt().minus(FrameRules.MAX_CLOCK_DIFFERENCE))
+                    || mayFollowLaterEpoch(header, stored)
                     || begunBefore
                             .filter(epoch -> header.epoch().compareTo(epoch) < 0)
                             .isPresent();
         } catch (FrameRefusedException e) {
             return false; // whatever came earlier
         }
+    }
+
+    /** Asks the chain until a frame was accepted, since the one before the first can be as late as the first itself. */
+    private boolean mayFollowLaterEpoch(FrameHeader header, StoredFrame stored) {
+        return !hasAccepted && latestEpoch() == 0 && judge.mayHaveEnded(header.epoch(), stored.storedAt());
     }
 
     @Override

@@ -3,14 +3,18 @@ package io.unibus.client.internal.codec;
 import io.unibus.client.ClientException;
 import io.unibus.client.internal.chain.RoomEpochs;
 import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.Epoch;
 import io.unibus.protocol.chain.ChainMember;
 import io.unibus.protocol.frame.FrameHeader;
 import io.unibus.protocol.frame.FrameMessage;
 import io.unibus.protocol.frame.FrameReceiver;
 import io.unibus.protocol.frame.FrameRefusal;
 import io.unibus.protocol.frame.FrameRefusedException;
+import io.unibus.protocol.frame.FrameRules;
+import io.unibus.protocol.frame.KnownChain;
 import io.unibus.protocol.frame.ReceivedFrame;
 import io.unibus.protocol.frame.ReplayGuard;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +40,15 @@ final class FrameJudge {
         this.epochs = epochs;
         this.sightings = sightings;
         this.nanoTime = nanoTime;
+    }
+
+    /** Returns whether a later epoch may have begun by a time, as far as the known links tell. */
+    boolean mayHaveEnded(Epoch epoch, Instant time) {
+        KnownChain chain = epochs.chain();
+        return epoch.compareTo(chain.state().epoch()) < 0
+                && chain.epochLink(epoch.next())
+                        .filter(link -> time.isBefore(link.content().time().minus(FrameRules.MAX_CLOCK_DIFFERENCE)))
+                        .isEmpty();
     }
 
     /** Returns a receiver for this room, which the caller closes. */
