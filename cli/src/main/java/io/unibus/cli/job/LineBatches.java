@@ -69,7 +69,7 @@ final class LineBatches implements AutoCloseable {
 
     private void read(InputStream input) {
         try {
-            LineInput text = new LineInput(TextInput.open(input), JobRequest.MAX_BYTES);
+            LineInput text = new LineInput(TextInput.openLines(input), JobRequest.MAX_BYTES);
             long number = 1;
             Optional<LineInput.Line> line = text.nextText();
             for (; line.isPresent() && !line.get().isTooLong(); line = text.nextText(), number++) {

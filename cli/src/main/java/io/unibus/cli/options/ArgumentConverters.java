@@ -2,12 +2,11 @@ package io.unibus.cli.options;
 
 import io.unibus.cli.value.ByteSize;
 import io.unibus.cli.value.GivenPath;
+import io.unibus.cli.value.TypedDuration;
 import io.unibus.client.From;
 import io.unibus.client.internal.text.TypedPath;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Handle;
-import io.unibus.protocol.HistoryPolicy;
-import io.unibus.protocol.MalformedException;
 import io.unibus.protocol.Subject;
 import io.unibus.protocol.frame.MessageType;
 import java.net.URI;
@@ -53,7 +52,7 @@ public final class ArgumentConverters {
     public static final class ToHistoryAge implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            return parseAge(text, "an age like 45s, 30m, 1h or 7d");
+            return parseDuration(text, "an age like 45s, 30m, 1h or 7d");
         }
     }
 
@@ -86,10 +85,10 @@ public final class ArgumentConverters {
     public static final class ToTimeout implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            Duration timeout = text.matches("\\d{1,9}")
-                    ? Duration.ofSeconds(Long.parseLong(text))
-                    : parseAge(text, "a time like 30s, 5m or 1h");
-            if (timeout.isZero()) {
+            Duration timeout = text.strip().matches("\\d{1,9}")
+                    ? Duration.ofSeconds(Long.parseLong(text.strip()))
+                    : parseDuration(text, "a time like 30s, 5m or 1h");
+            if (timeout.toSeconds() == 0) {
                 throw new TypeConversionException("it must be at least 1s; leave it out for the default");
             }
             return timeout;
@@ -180,16 +179,13 @@ public final class ArgumentConverters {
             case "now" -> StartPosition.NOW;
             case "all" -> StartPosition.ALL;
             default ->
-                new StartPosition(From.ago(parseAge(text, words + ", or an age like 45s, 30m, 1h or 7d")), false);
+                new StartPosition(From.ago(parseDuration(text, words + ", or an age like 45s, 30m, 1h or 7d")), false);
         };
     }
 
-    static Duration parseAge(String text, String expected) {
-        try {
-            return HistoryPolicy.parseAge(text);
-        } catch (MalformedException e) {
-            throw new TypeConversionException("it must be " + expected + ", not '" + text + "'");
-        }
+    static Duration parseDuration(String text, String expected) {
+        return convertOrRefuse(() -> TypedDuration.parse(text))
+                .orElseThrow(() -> new TypeConversionException("it must be " + expected + ", not '" + text + "'"));
     }
 
     static <T> T convertOrRefuse(java.util.function.Supplier<T> value) {

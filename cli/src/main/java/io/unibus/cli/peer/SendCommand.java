@@ -195,7 +195,9 @@ public final class SendCommand extends PeerCommand {
     /** Returns standard input. Lines of any type other than plain text keep their exact bytes. */
     private InputStream input() {
         try {
-            return json || typeOr(MessageType.TEXT).equals(MessageType.TEXT) ? TextInput.open(System.in) : System.in;
+            return json || typeOr(MessageType.TEXT).equals(MessageType.TEXT)
+                    ? TextInput.openLines(System.in)
+                    : System.in;
         } catch (IOException e) {
             throw unreadable(e);
         }

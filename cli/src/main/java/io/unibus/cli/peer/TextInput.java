@@ -1,6 +1,8 @@
 package io.unibus.cli.peer;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -17,10 +19,32 @@ import java.util.List;
 public final class TextInput {
     private static final byte[] UTF_8_MARK = "\ufeff".getBytes(StandardCharsets.UTF_8);
 
+    /** The number of bytes in which a line feed is looked for. It is less than the longest line of any command. */
+    private static final int LOOKAHEAD_BYTES = 512 << 10;
+
     private TextInput() {}
 
+    /**
+     * Returns the text as {@link #open} does, with a line feed for each carriage return if it has no line feed of its own. Waits for the
+     * first line feed.
+     */
+    public static InputStream openLines(InputStream bytes) throws IOException {
+        InputStream input = new BufferedInputStream(open(bytes));
+        input.mark(LOOKAHEAD_BYTES);
+        boolean hasReturn = false;
+        int count = 0;
+        int next;
+        do {
+            next = input.read();
+            hasReturn |= next == '\r';
+        } while (next >= 0 && next != '\n' && ++count < LOOKAHEAD_BYTES);
+        input.reset();
+        InputStream text = next < 0 ? new ByteArrayInputStream(input.readNBytes(count)) : input;
+        return hasReturn && next != '\n' ? new LineFeedStream(text) : text;
+    }
+
     /** Returns the text after a mark as UTF-8. Without a mark, the bytes stay as they are. Waits for the first byte. */
-    public static InputStream open(InputStream bytes) throws IOException {
+    static InputStream open(InputStream bytes) throws IOException {
         InputStream input = new BufferedInputStream(bytes);
         input.mark(UTF_8_MARK.length);
         if (input.read() < 0) {
@@ -89,6 +113,28 @@ public final class TextInput {
                 throw new IOException(
                         "it has the byte order mark of UTF-16, but is not valid UTF-16: save it as UTF-8", e);
             }
+        }
+    }
+
+    /** Replaces carriage returns with line feeds. */
+    private static final class LineFeedStream extends FilterInputStream {
+        LineFeedStream(InputStream text) {
+            super(text);
+        }
+
+        @Override
+        public int read() throws IOException {
+            int next = in.read();
+            return next == '\r' ? '\n' : next;
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            int count = in.read(bytes, offset, length);
+            for (int i = offset; i < offset + count; i++) {
+                bytes[i] = bytes[i] == '\r' ? (byte) '\n' : bytes[i];
+            }
+            return count;
         }
     }
 }

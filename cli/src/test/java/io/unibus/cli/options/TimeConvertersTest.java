@@ -15,7 +15,18 @@ final class TimeConvertersTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"2030-01-31T09:00", "2030-01-31 09:00:00", "2030-01-31T08:00Z", "2030-01-31T03:00:00-05:00"})
+            strings = {
+                "2030-01-31T09:00",
+                "2030-01-31 09:00:00",
+                "2030-01-31T08:00Z",
+                "2030-01-31T09:00+0100",
+                "2030-01-31 03:00:00 -0500",
+                "2030-01-31 10:00:00.0+02",
+                "2030-01-31 8:00 UTC",
+                "2030-01-31T08:00 utc\r",
+                "2030-01-31T09:00+01:00[Europe/Berlin]",
+                "2030-01-31T03:00:00-05:00"
+            })
     void timeIsLocalUnlessItHasAnOffset(String text) {
         assertThat(TimeConverters.parseTime(text, BERLIN)).isEqualTo("2030-01-31T08:00:00Z");
     }
@@ -25,6 +36,8 @@ final class TimeConvertersTest {
         "2030-03-31T02:30, skip",
         "2030-10-27T02:30, repeat",
         "2030-01-31T25:00, HourOfDay",
+        "2030-01-31 09:00 CST, a date and a time",
+        "2030-01-31T09:00+0100 UTC, a date and a time",
         "2030-01-31, a date and a time"
     })
     void refusedTimeNamesItsCause(String text, String cause) {
@@ -32,8 +45,40 @@ final class TimeConvertersTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"10/s, 10, PT1S", "500/15m, 500, PT15M", "1/250ms, 1, PT0.25S"})
+    @CsvSource({
+        "10/s, 10, PT1S",
+        "100/min, 100, PT1M",
+        "5 / 1h30m, 5, PT90M",
+        "500/15m, 500, PT15M",
+        "1/250ms, 1, PT0.25S"
+    })
     void rateHasStartsAndAPeriod(String text, int starts, Duration period) {
         assertThat(new TimeConverters.ToRate().convert(text)).isEqualTo(new StartRate(starts, period));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1h30m, PT90M",
+        "5min, PT5M",
+        "1w, P7D",
+        "1.5H, PT90M",
+        "2 days 1 hour, PT49H",
+        "0s, PT0S",
+        "1s5ms, PT1.005S"
+    })
+    void durationIsTheSumOfItsParts(String text, Duration expected) {
+        assertThat(new TimeConverters.ToDuration().convert(text)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1M, months", "1y, years", "0.5ms, milliseconds", "1h30, like", "1m1h, like", "-1s, like", "'', like"})
+    void refusedDurationNamesItsCause(String text, String cause) {
+        assertThatThrownBy(() -> new TimeConverters.ToDuration().convert(text)).hasMessageContaining(cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"utc, UTC", "europe/berlin, Europe/Berlin", "+0100, +01:00"})
+    void zoneGetsItsCanonicalName(String text, String id) {
+        assertThat(new TimeConverters.ToZone().convert(text).getId()).isEqualTo(id);
     }
 }

@@ -45,11 +45,26 @@ final class TextInputTest {
                 PipedInputStream pipe = new PipedInputStream(writer)) {
             writer.write("\n".getBytes(charset));
 
-            assertThat(new LineInput(TextInput.open(pipe), 9).nextText()).isPresent();
+            assertThat(new LineInput(TextInput.openLines(pipe), 9).nextText()).isPresent();
         }
     }
 
     private static byte[] read(byte[] bytes) throws IOException {
         return TextInput.open(new ByteArrayInputStream(bytes)).readAllBytes();
+    }
+
+    @Test
+    void carriageReturnsEndLinesOnlyInATextWithoutLineFeeds() throws IOException {
+        assertThat(lines("a\rb\r")).isEqualTo("a\nb\n");
+        assertThat(lines("a\r".repeat(300_000))).isEqualTo("a\n".repeat(300_000));
+        assertThat(lines("a\rb\r\nc\r")).isEqualTo("a\rb\r\nc\r");
+        assertThat(lines("")).isEmpty();
+    }
+
+    private static String lines(String text) throws IOException {
+        return new String(
+                TextInput.openLines(new ByteArrayInputStream(text.getBytes(UTF_8)))
+                        .readAllBytes(),
+                UTF_8);
     }
 }

@@ -8,10 +8,10 @@ import io.unibus.gateway.json.JsonMap;
 import io.unibus.gateway.session.OpenRequest;
 import io.unibus.gateway.view.GatewayException;
 import io.unibus.gateway.view.JsonViews;
-import java.time.DateTimeException;
+import io.unibus.protocol.internal.time.TypedTime;
+import io.unibus.protocol.internal.time.TypedZone;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.List;
@@ -61,19 +61,18 @@ final class JobParams {
 
     private static Instant time(String text) {
         try {
-            return OffsetDateTime.parse(text).toInstant();
-        } catch (DateTimeException e) {
+            return TypedTime.parse(text, Optional.empty());
+        } catch (IllegalArgumentException e) {
             throw GatewayException.invalidParams(
-                    "the field at must be a time with its offset, such as 2030-01-31T09:00:00Z; in a URL, write + as %2B");
+                    "the field at must be a time with its offset: " + e.getMessage() + "; in a URL, write + as %2B");
         }
     }
 
     static ZoneId zone(JsonMap params) {
         try {
-            return ZoneId.of(params.text("zone").orElse("UTC"));
-        } catch (DateTimeException e) {
-            throw GatewayException.invalidParams(
-                    "the field zone names no known time zone: give one such as Europe/Berlin or UTC");
+            return TypedZone.parse(params.text("zone").orElse("UTC"));
+        } catch (IllegalArgumentException e) {
+            throw GatewayException.invalidParams("the field zone is not valid: " + e.getMessage());
         }
     }
 

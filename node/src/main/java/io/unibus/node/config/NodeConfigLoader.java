@@ -1,11 +1,11 @@
 package io.unibus.node.config;
 
 import io.unibus.cli.value.ByteSize;
+import io.unibus.cli.value.TypedDuration;
 import io.unibus.client.internal.text.TypedPath;
 import io.unibus.embeddednats.DebugMode;
 import io.unibus.embeddednats.HostPort;
 import io.unibus.node.host.HostNames;
-import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.MalformedException;
 import io.unibus.streams.file.FileLimits;
 import io.unibus.streams.history.HistoryLimits;
@@ -34,10 +34,12 @@ import org.slf4j.event.Level;
 /** Converts option values into a {@link NodeConfig}, and collects all problems instead of stopping at the first. */
 public final class NodeConfigLoader {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|s|m)");
     private static final Pattern HOST_PORT = Pattern.compile("(\\[[0-9a-fA-F:.]+]|[^:\\[\\]\\s]+):(\\d{1,5})");
 
     private static final Pattern HTTP_NAME = Pattern.compile("(\\[[0-9a-f:.]+]|[a-z0-9.-]{1,253})(:\\d{1,5})?");
+
+    /** Stands for any longer limit, whose nanoseconds would overflow. */
+    private static final Duration LONGEST_TIME = Duration.ofDays(36_500);
 
     private static final String FALLBACK_NAME = "unibus";
 
@@ -433,27 +435,24 @@ public final class NodeConfigLoader {
     }
 
     private static Duration interval(String text) {
-        if (!text.matches("[1-9]\\d{0,5}[smhd]")) {
-            throw new IllegalArgumentException("it must be a time above zero, such as 90s, 30m, 6h or 1d");
-        }
-        return HistoryPolicy.parseAge(text);
+        return TypedDuration.parse(text)
+                .filter(time -> time.toSeconds() > 0 && time.toDays() < 1_000_000)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "it must be a time from 1s to 999999d, such as 90s, 30m, 6h or 1d"));
     }
 
     private static Duration durationOrZero(String text) {
-        return text.matches("0(ms|s|m)?") ? Duration.ZERO : duration(text);
+        return text.equals("0")
+                ? Duration.ZERO
+                : TypedDuration.parse(text).filter(Duration::isZero).orElseGet(() -> duration(text));
     }
 
     private static Duration duration(String text) {
-        Matcher matcher = DURATION.matcher(text);
-        if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-            throw new IllegalArgumentException("it must be a time above zero, such as 500ms, 2s or 1m");
-        }
-        long amount = Long.parseLong(matcher.group(1));
-        return switch (matcher.group(2)) {
-            case "ms" -> Duration.ofMillis(amount);
-            case "s" -> Duration.ofSeconds(amount);
-            default -> Duration.ofMinutes(amount);
-        };
+        Duration time = TypedDuration.parse(text)
+                .filter(given -> !given.isZero())
+                .orElseThrow(
+                        () -> new IllegalArgumentException("it must be a time above zero, such as 500ms, 2s or 1m"));
+        return time.compareTo(LONGEST_TIME) < 0 ? time : LONGEST_TIME;
     }
 
     private static String name(String text) {

@@ -210,7 +210,7 @@ class NodeConfigTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"2", "0s", "-1s", "2h", "1.5s", "9999999999s"})
+    @ValueSource(strings = {"2", "0s", "-1s", "2M", "1,5s", "9999999999s"})
     void timeOfAnotherFormIsRefused(String text) {
         assertThat(refused(Map.of(NodeOption.OP_TIMEOUT, text), NO_ENVIRONMENT).problems())
                 .hasSize(1);

@@ -10,6 +10,7 @@ import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.SlotWatch;
 import io.unibus.client.internal.queue.cron.CronLine;
+import io.unibus.client.internal.queue.cron.CronText;
 import io.unibus.client.internal.queue.ledger.DoneJob;
 import io.unibus.client.internal.queue.ledger.LedgerJob;
 import io.unibus.client.internal.queue.ledger.LedgerSchedule;
@@ -341,12 +342,13 @@ public final class RoomQueue implements JobEngine {
         }
         requireTime();
         Instant now = log.host().runtime().instant();
-        Instant first = CronLine.parse(QueueLimits.requireName("cron", cron), zone.getId())
+        CronText stored = CronText.ofTyped(cron, zone);
+        Instant first = CronLine.parse(QueueLimits.requireName("cron", stored.line()), stored.zone())
                 .after(now)
                 .orElseThrow(() -> new MalformedException("cron", "the line never ticks again"));
         QueueContent content = log.files().store(request.content(), BoundedWaits.TIMEOUT);
         QueueRecord.Schedule record = new QueueRecord.Schedule(
-                name, cron, zone.getId(), JobRequests.toRecord(request.at(first), content, now));
+                name, stored.line(), stored.zone(), JobRequests.toRecord(request.at(first), content, now));
         boolean unused =
                 QueueRefusals.isApplied(log, write(replacing(record), content).verdict());
         return atEnd(state -> Optional.ofNullable(state.schedules().get(name)).map(views::scheduleOf))

@@ -1,12 +1,16 @@
 package io.unibus.client.internal.queue.cron;
 
 import io.unibus.protocol.MalformedException;
+import java.time.DayOfWeek;
+import java.time.Month;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A field of a cron line, with the values that it allows. */
 enum CronColumn {
@@ -19,6 +23,8 @@ enum CronColumn {
 
     private static final Pattern CRONTAB_ITEM =
             Pattern.compile("(\\*|(?<from>[0-9]+|[A-Z]{3})(-(?<to>[0-9]+|[A-Z]{3}))?)(/(?<step>[0-9]+))?");
+
+    private static final Pattern LONG_NAME = Pattern.compile("[A-Z]{4,}");
 
     private final int first;
     private final int last;
@@ -50,9 +56,52 @@ enum CronColumn {
                     "its " + name().toLowerCase(Locale.ROOT).replace('_', ' ') + " '" + text + "' is not valid: use "
                             + first + " to " + last
                             + (names.isEmpty() ? "" : " or " + names.get(0) + " to " + names.get(names.size() - 1))
-                            + ", *, a list like 1,3, a rising range like 1-5, or a step like */2");
+                            + ", *, a list like 1,3, a range like 1-5, or a step like */2");
         }
         return values;
+    }
+
+    /** Returns a typed field with short names and rising ranges. One that has those already, or is not valid, stays as it is. */
+    String rewrite(String typed) {
+        String upper = typed.toUpperCase(Locale.ROOT);
+        String shortened = LONG_NAME.matcher(upper).replaceAll(name -> shorten(name.group()));
+        try {
+            String rewritten =
+                    Stream.of(shortened.split(",", -1)).map(this::unwrap).collect(Collectors.joining(","));
+            var unused = parse(rewritten);
+            return rewritten.equals(upper) ? typed : rewritten;
+        } catch (IllegalArgumentException e) {
+            return typed;
+        }
+    }
+
+    private static String shorten(String name) {
+        boolean isKnown = Stream.of(DayOfWeek.values())
+                        .anyMatch(day -> day.name().startsWith(name))
+                || Stream.of(Month.values()).anyMatch(month -> month.name().startsWith(name));
+        return isKnown ? name.substring(0, 3) : name;
+    }
+
+    /** Splits a range that passes the end of the field, such as the hours 22-6. */
+    private String unwrap(String text) {
+        Matcher item = CRONTAB_ITEM.matcher(text);
+        if (!item.matches() || item.group("to") == null) {
+            return text;
+        }
+        int from = number(item.group("from"));
+        int to = number(item.group("to"));
+        int end = this == DAY_OF_WEEK ? last - 1 : last;
+        if (from <= to || from > end) {
+            return text;
+        }
+        int step = item.group("step") == null ? 1 : Integer.parseInt(item.group("step"));
+        require(step >= 1 && step <= (this == DAY_OF_MONTH ? 1 : last)); // months differ in length
+        int resumed = first + Math.floorMod(from - end - 1, step);
+        return range(from, end, step) + (resumed <= to ? "," + range(resumed, to, step) : "");
+    }
+
+    private static String range(int from, int to, int step) {
+        return from == to ? Integer.toString(from) : from + "-" + to + (step == 1 ? "" : "/" + step);
     }
 
     private void select(String text, BitSet values) {
