@@ -5,6 +5,7 @@ import static io.unibus.client.QueueScene.LONG;
 import static io.unibus.client.QueueScene.MOMENT;
 import static io.unibus.client.QueueScene.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.internal.codec.binary.BinaryId;
 import io.unibus.client.internal.http.HttpQueueStorage;
@@ -174,6 +175,17 @@ final class EvilQueueTest {
                 new QueueRecord.Done(id, 2, FORGED.content())));
 
         assertThat(job.await(MOMENT).worker()).isEqualTo(carol.endpoint());
+    }
+
+    @Test
+    void trimmedLogWithoutAReadableCheckpointNamesItsCause() {
+        scene.submit(JOB);
+        alice.process().pause();
+        upload(madeUp(new QueueRecord.Sweep()), alice);
+        scene.storage.trim(0);
+
+        assertThatThrownBy(() -> scene.jobs(bob).list()).hasMessageContaining("none of its checkpoints opens");
+        assertThatThrownBy(() -> scene.jobs(bob).submit(JOB)).hasMessageContaining("Restore a snapshot");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.unibus.client;
 
 import io.unibus.client.internal.runtime.ClientRuntime;
+import io.unibus.client.internal.runtime.RetryCauses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ final class SimulatedProcess implements ClientRuntime {
     private static final Duration LONGEST_WAIT_FOR_THREAD = Duration.ofMillis(2);
 
     private final SimulatedTime time;
+    private final RetryCauses retries = new RetryCauses();
     private final List<Runnable> held = new ArrayList<>();
     private final Runnable onFatal;
     private Duration clockError = Duration.ZERO;
@@ -84,6 +86,11 @@ final class SimulatedProcess implements ClientRuntime {
     @Override
     public long nanoTime() {
         return time.nanos() - sleptNanos;
+    }
+
+    @Override
+    public RetryCauses retries() {
+        return retries;
     }
 
     @Override

@@ -77,7 +77,7 @@ public final class RemoteServer {
         try {
             return members.warnOfStrangers(described(), offering(service)).orElseGet(this::whyNotOffered);
         } catch (UnreachableException e) {
-            return described() + " cannot be reached, since no node answers: check the network and `unibus status`";
+            return described() + " cannot be reached (" + e.getMessage() + "): check the network and `unibus status`";
         }
     }
 

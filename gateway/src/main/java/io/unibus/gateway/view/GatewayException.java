@@ -109,8 +109,10 @@ public final class GatewayException extends RuntimeException {
             return invalidParams(String.valueOf(failure.getMessage()));
         }
         LOG.log(System.Logger.Level.ERROR, "unexpected failure; please report it", failure);
-        return new GatewayException(
-                "internal", "the gateway has failed with " + failure.getClass().getName() + ": see its log");
+        // Only the messages of unibus are known to hold no secret.
+        String kind = failure.getClass().getName();
+        String cause = kind.startsWith("io.unibus.") ? "'" + failure.getMessage() + "'" : kind;
+        return new GatewayException("internal", "the gateway has failed with " + cause + ": see its log");
     }
 
     private static String codeOf(ClientException failure) {

@@ -132,9 +132,11 @@ final class RunningCalls implements AutoCloseable {
         void tick() {
             if (!clock.isOverdue()) {
                 progressToken.ifPresent(this::reportProgress);
-            } else if (finish(ToolResult.failure(new ToolException(
-                    "timeout",
-                    "No node has answered in time. A message or job may still be sent; reading again is safe.")))) {
+            } else if (finish(
+                    ToolResult.failure(
+                            new ToolException(
+                                    "timeout",
+                                    "The tool has not finished in time. A message or job may still be sent; reading again is safe.")))) {
                 task.cancel(true);
             }
         }

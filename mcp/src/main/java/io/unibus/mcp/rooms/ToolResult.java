@@ -53,7 +53,7 @@ final class ToolResult {
         } else if (failure instanceof OutcomeUnknownException) {
             return error("outcome-unknown", "It may have been sent; trying again could send it twice: " + message);
         } else if (failure instanceof UnreachableException) {
-            return error("unreachable", "No node answers; try again later: " + message);
+            return error("unreachable", "It cannot be done now; try again later: " + message);
         } else if (failure instanceof ClientException) {
             return error("refused", "Tell the user: " + message);
         }

@@ -275,7 +275,7 @@ final class McpOverHttpIT {
         HttpResponse<String> response = post(url);
 
         assertError(response, 503, "no-worker");
-        assertThat(response.body()).contains("no node answers");
+        assertThat(response.body()).contains("cannot be reached", "not logged in to the bus");
     }
 
     @Test

@@ -311,6 +311,13 @@ public final class RoomCalls {
         return handle;
     }
 
+    private String whyNotPermitted() {
+        boolean isConnected = parts.session().link().isPresent();
+        return parts.runtime()
+                .retries()
+                .describeOr(isConnected ? "the bus has not granted the room" : "no node answers");
+    }
+
     /** Becomes present, and returns who is. The first time, waits until the others have had a second to answer. */
     public List<InstanceInfo> present() {
         var unused = whileOpen(() -> {
@@ -319,7 +326,7 @@ public final class RoomCalls {
         });
         if (!parts.runtime().await(() -> rollCalledAt() != PresenceClock.NEVER, LINK_LIMIT)) {
             throw new UnreachableException(
-                    "cannot ask who is in room " + parts.epochs().room() + ": no node answers");
+                    "cannot ask who is in room " + parts.epochs().room() + ": " + whyNotPermitted());
         }
         Duration left = WorkerChooser.ANSWER_TIME.minusNanos(clock.now() - rollCalledAt());
         if (!left.isNegative()) {

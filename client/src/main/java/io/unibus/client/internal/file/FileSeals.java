@@ -37,7 +37,8 @@ final class FileSeals implements AutoCloseable {
 
     SealedDescriptor seal(FileDescriptor descriptor) {
         if (!room.maySeal().getAsBoolean()) {
-            throw new UnreachableException("the key of the room cannot be checked, since no node answers");
+            throw new UnreachableException("the key of the room cannot be checked: "
+                    + room.runtime().retries().describeOr("no node has confirmed it yet"));
         }
         ChainState chain = room.epochs().sealingState();
         EncryptedRoomCodec.FrameSigner signer = room.signer();

@@ -160,8 +160,8 @@ public final class HistoryFollower implements LaneFollower {
         long check = askForCheck();
         for (long before = reached(); !runtime.await(() -> isOver(check), timeout); before = reached()) {
             if (reached() == before && !isReading()) {
-                throw new UnreachableException(
-                        "cannot read the history of room " + context.pages().room() + ": no node answers");
+                throw new UnreachableException("cannot read the history of room "
+                        + context.pages().room() + ": " + runtime.retries().describeOr("no node answers"));
             }
         }
         synchronized (this) {

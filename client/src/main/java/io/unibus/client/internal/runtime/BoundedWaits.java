@@ -44,7 +44,8 @@ public final class BoundedWaits {
         try {
             while (!runtime.await(read, TIMEOUT)) {
                 if (!isReading.getAsBoolean()) {
-                    throw new UnreachableException("cannot read " + what + ": no node answers");
+                    throw new UnreachableException(
+                            "cannot read " + what + ": " + runtime.retries().describeOr("no node answers"));
                 }
             }
             return valueOf(read);

@@ -19,6 +19,11 @@ public record CheckedRuntime(ClientRuntime threads, CheckedClock clock) implemen
     }
 
     @Override
+    public RetryCauses retries() {
+        return threads.retries();
+    }
+
+    @Override
     public double jitter() {
         return threads.jitter();
     }

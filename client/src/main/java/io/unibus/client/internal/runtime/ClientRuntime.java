@@ -29,6 +29,9 @@ public interface ClientRuntime extends InstantSource {
     /** Returns a random number from 0 to 1, for jitter. */
     double jitter();
 
+    /** Returns why tasks are being repeated. */
+    RetryCauses retries();
+
     /** Returns the executor for a kind of work. It discards tasks after {@link #shutDown}. */
     Executor executor(Work work);
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.runtime;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -26,7 +27,12 @@ public final class SerialTask {
     private final Runnable attempt;
     private final Consumer<Throwable> onFailure;
     private final RetryBackoff backoff;
+
+    @GuardedBy("this")
     private State state = State.IDLE;
+
+    /** True if the last run has failed for now. Used only by the task. */
+    private boolean isRetrying;
 
     /** @param onFailure receives every other failure of the task, and that of the executor */
     public SerialTask(ClientRuntime runtime, ClientRuntime.Work work, Runnable attempt, Consumer<Throwable> onFailure) {
@@ -78,6 +84,10 @@ public final class SerialTask {
             enter(State.SCHEDULED);
             runtime.schedule(backoff.next(), this::submit);
         } else {
+            if (isRetrying) {
+                runtime.retries().forget(this);
+                isRetrying = false;
+            }
             backoff.reset();
             if (finish()) {
                 submit();
@@ -92,6 +102,8 @@ public final class SerialTask {
         } catch (Throwable e) {
             if (ClientFailures.isTransient(e)) {
                 ClientLog.debug("trying again later: {0}", e.getMessage());
+                runtime.retries().note(this, e);
+                isRetrying = true;
                 return true;
             }
             onFailure.accept(e);

@@ -29,6 +29,7 @@ public final class ThreadRuntime implements ClientRuntime {
 
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, ElasticPool.named("unibus-timer"), (task, ended) -> {});
+    private final RetryCauses retries = new RetryCauses();
     private final Map<Work, ElasticPool> pools = new EnumMap<>(Work.class);
     private final Optional<Executor> handlers;
     private final RelayExecutor calls;
@@ -54,6 +55,11 @@ public final class ThreadRuntime implements ClientRuntime {
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public RetryCauses retries() {
+        return retries;
     }
 
     @Override

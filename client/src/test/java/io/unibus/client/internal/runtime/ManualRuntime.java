@@ -24,6 +24,7 @@ public final class ManualRuntime implements ClientRuntime {
     private record Timer(long at, long order, Runnable task) {}
 
     private final Queue<Runnable> ready = new ArrayDeque<>();
+    private final RetryCauses retries = new RetryCauses();
     private final Queue<Timer> timers =
             new PriorityQueue<>(Comparator.comparingLong(Timer::at).thenComparingLong(Timer::order));
     private long elapsed;
@@ -64,6 +65,11 @@ public final class ManualRuntime implements ClientRuntime {
     }
 
     /** {@inheritDoc} It is the middle, which leaves a delay as it is. */
+    @Override
+    public RetryCauses retries() {
+        return retries;
+    }
+
     @Override
     public double jitter() {
         return 0.5;

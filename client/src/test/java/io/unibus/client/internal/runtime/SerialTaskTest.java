@@ -66,6 +66,19 @@ final class SerialTaskTest {
     }
 
     @Test
+    void theCauseOfARetryIsKnownUntilTheTaskSucceeds() {
+        script.add(() -> {
+            throw new UnreachableException("the node has no quorum");
+        });
+        task.request();
+        runtime.runReady();
+        assertThat(runtime.retries().describeOr("none")).isEqualTo("the node has no quorum");
+
+        runtime.pass(Duration.ofMinutes(1));
+        assertThat(runtime.retries().describeOr("none")).isEqualTo("none");
+    }
+
+    @Test
     void delaysGrowToTwoSecondsAndBeginAnewAfterASuccess() {
         script.addAll(Collections.nCopies(30, SerialTaskTest::findNoNode));
         task.request();

@@ -64,7 +64,7 @@ final class ConsoleProxy implements LoopbackServer.Handler {
             throw new HttpProblem(
                     isError ? e.status() : 502, e.code(), e.detail().isEmpty() ? e.title() : e.detail());
         } catch (ClientException e) {
-            throw new HttpProblem(502, "node-unreachable", "No node answers: " + e.getMessage() + ".");
+            throw new HttpProblem(502, "node-unreachable", "The nodes cannot be read: " + e.getMessage() + ".");
         } catch (MalformedException e) {
             throw new HttpProblem(400, "malformed-request", "The query is not percent-encoded.");
         }

@@ -10,6 +10,7 @@ import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.QueueBatch;
 import io.unibus.client.internal.receive.LaneFollower;
 import io.unibus.client.internal.runtime.BoundedWaits;
+import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
@@ -104,6 +105,8 @@ public final class QueueReader implements LaneFollower {
     private byte @Nullable [] anchor;
 
     private int lateAnswers;
+    private boolean hasOnlyUnreadableCheckpoints;
+    private boolean hasWarned;
 
     public QueueReader(QueueHost host, LiveLedger live, QueueFrameOpener frames, QueueCheckpoints checkpoints) {
         this.host = host;
@@ -336,9 +339,23 @@ public final class QueueReader implements LaneFollower {
             origin = OptionalLong.empty();
             load(false);
             if (!readPages()) {
-                throw new UnreachableException("the log of the queue was trimmed while it was read");
+                throw hasOnlyUnreadableCheckpoints
+                        ? noCheckpointOpens()
+                        : new UnreachableException("the log of the queue was trimmed while it was read");
             }
         }
+    }
+
+    /** Returns a failure that does not end the room, since a member that still has the ledger may store a good checkpoint. */
+    private UnreachableException noCheckpointOpens() {
+        String cause = "the log of queue " + host.epochs().room() + " is trimmed, and none of its checkpoints opens."
+                + " They are damaged, or the node's database was restored from a backup that is older than they are."
+                + " Restore a snapshot, which holds both, or create a new queue";
+        if (!hasWarned) {
+            hasWarned = true;
+            ClientLog.warn("{0}", cause); // a worker waits in no method that could throw
+        }
+        return new UnreachableException(cause);
     }
 
     /**
@@ -415,6 +432,7 @@ public final class QueueReader implements LaneFollower {
     private void begin(QueueLedger ledger, Optional<StoredCheckpoint> from, List<StoredCheckpoint> unreadable) {
         origin = OptionalLong.of(ledger.state().position());
         anchor = null;
+        hasOnlyUnreadableCheckpoints = from.isEmpty() && !unreadable.isEmpty();
         live.replace(ledger, from, unreadable);
     }
 

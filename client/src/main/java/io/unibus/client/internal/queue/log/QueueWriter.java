@@ -163,14 +163,23 @@ public final class QueueWriter implements LedgerObserver {
         try {
             if (!await(write)) {
                 throw new UnreachableException(
-                        "cannot write to queue " + host.epochs().room() + ": no node answers");
+                        "cannot write to queue " + host.epochs().room() + ": " + whyStalled());
             }
         } catch (UnreachableException | ClientClosedException e) { // the latter after an interrupt
             synchronized (live) {
-                throw waiting.remove(write) ? e : unknown("no node has confirmed it, and this client goes on trying");
+                throw waiting.remove(write)
+                        ? e
+                        : unknown("no node has confirmed it, and this client goes on trying (" + e.getMessage() + ")");
             }
         }
         return BoundedWaits.valueOf(write.effects());
+    }
+
+    private String whyStalled() {
+        String silence = live.isListening()
+                ? "the node stores nothing, as without disk space or a quorum; see `unibus status`"
+                : "no node answers";
+        return host.runtime().retries().describeOr(silence);
     }
 
     /** Waits for a write for as long as the batches ahead of it move. */
