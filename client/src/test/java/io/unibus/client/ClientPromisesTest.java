@@ -75,7 +75,8 @@ final class ClientPromisesTest {
         say(bob, room, "first");
         say(carol, room, "second");
         for (SimulatedPeer late : List.of(bob, carol)) {
-            late.network.uploadEndsAt = time.nanos() + Duration.ofMillis(500).toNanos();
+            late.network.uploadEndsAt =
+                    world.time.nanos() + Duration.ofMillis(500).toNanos();
             var unused = late.publish(room, late.name);
         }
         alice.rekey(room);

@@ -130,17 +130,18 @@ public final class HistoryExport implements AutoCloseable {
 
     /** Reads the end of each stream that has not failed. Of two readings the greater counts, since a deposed leader gives an old one. */
     private void fixEnds(Set<String> names) {
+        int failedBefore = failures.size();
+        // After one more failure, elections have had their time.
         names.forEach(name -> BusSubjects.roomOfHistory(name)
                 .filter(room -> !failures.containsKey(room))
-                .ifPresent(this::fixEnd));
+                .ifPresent(room -> fixEnd(room, failures.size() == failedBefore)));
         names.forEach(name -> StreamNames.shardOf(name).ifPresent(shared::fixEnd));
     }
 
-    private void fixEnd(RoomId room) {
+    private void fixEnd(RoomId room, boolean isPatient) {
         HistoryRange earlier = ranges.remove(room);
         try {
-            // After one failure, elections have had their time.
-            streams.stateOfListed(room, failures.isEmpty())
+            streams.stateOfListed(room, isPatient)
                     .map(found ->
                             earlier != null && earlier.last() > found.range().last() ? earlier : found.range())
                     .ifPresent(range -> ranges.put(room, range));

@@ -194,7 +194,8 @@ public final class RoomJobs implements JobEngine {
         int bytes = (int) request.content().size();
         if (!BoundedWaits.awaitWrite(
                 parts.runtime(), submission, bytes, () -> history.liveSince().isPresent())) {
-            throw notConfirmed("no node has confirmed it, and this client goes on trying");
+            throw notConfirmed("no node has confirmed it, and this client goes on trying ("
+                    + parts.runtime().retries().describeOr("no receipt arrives") + ")");
         }
         return results.handleOf(BoundedWaits.valueOf(submission), earlier.isPresent());
     }
