@@ -182,10 +182,11 @@ public final class RemotePort {
 
     /** Returns the failure of a call with what a user can do about it. */
     public CallException explain(CallException failure) {
-        if (failure.getCause() instanceof UnreachableException) {
+        if (failure.getCause() instanceof UnreachableException cause) {
             return new CallException(
                     failure.code(),
-                    "`unibus port connect` reaches no node of the bus: check this machine's network, and `unibus status`");
+                    "`unibus port connect` reaches no node of the bus (" + cause.getMessage()
+                            + "): check this machine's network, and `unibus status`");
         }
         return ADVICE.explain(
                 failure,

@@ -295,10 +295,12 @@ final class CallerSide extends CallSide {
     }
 
     private CallException withoutNode() {
+        String cause = clock.runtime().retries().describeOr("no node has passed on the search for a worker");
         CallException error = new CallException(
                 CallException.NO_WORKER,
-                "no worker of " + request.service() + " was reached in time: is a node of the bus running?");
-        error.initCause(new UnreachableException("no node has passed on the search for a worker"));
+                "no worker of " + request.service() + " was reached in time (" + cause
+                        + "): is a node of the bus running?");
+        error.initCause(new UnreachableException(cause));
         return error;
     }
 
