@@ -371,7 +371,7 @@
             </includes>
             <excludedGroups>${excluded.unit.tests}</excludedGroups>
             <!-- No test finds a profile of the person who runs it. -->
-            <excludedEnvironmentVariables>UNIBUS_PROFILE</excludedEnvironmentVariables>
+            <excludedEnvironmentVariables>UNIBUS_PROFILE,UNIBUS_PROFILE_SECRET</excludedEnvironmentVariables>
             <environmentVariables>
               <XDG_CONFIG_HOME>${project.build.directory}/test-home/config</XDG_CONFIG_HOME>
               <XDG_STATE_HOME>${project.build.directory}/test-home/state</XDG_STATE_HOME>
@@ -395,7 +395,7 @@
               </configurationParameters>
             </properties>
             <!-- No test finds a profile of the person who runs it. -->
-            <excludedEnvironmentVariables>UNIBUS_PROFILE</excludedEnvironmentVariables>
+            <excludedEnvironmentVariables>UNIBUS_PROFILE,UNIBUS_PROFILE_SECRET</excludedEnvironmentVariables>
             <environmentVariables>
               <XDG_CONFIG_HOME>${project.build.directory}/test-home/config</XDG_CONFIG_HOME>
               <XDG_STATE_HOME>${project.build.directory}/test-home/state</XDG_STATE_HOME>
