@@ -142,18 +142,12 @@ final class CallFaultsIT {
         for (int i = 0; i < WORKERS; i++) {
             ClusterNode node = cluster.node(1 + i % cluster.size());
             awaitKnown(node, identity);
-            workers.add(new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+UseSerialGC",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            CallWorker.class.getName(),
+            workers.add(new ProcessBuilder(JavaCommand.of(
+                            CallWorker.class,
                             node.url().toString(),
                             seed.toString(),
                             room.id().value(),
-                            runs().toString())
+                            runs().toString()))
                     .redirectErrorStream(true)
                     .redirectOutput(scenario.directory("worker-" + i + ".out").toFile())
                     .start());

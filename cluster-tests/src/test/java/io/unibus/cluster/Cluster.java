@@ -193,6 +193,14 @@ final class Cluster {
         return node(1).trust().isPresent();
     }
 
+    /** Returns the node on the host of an address. */
+    ClusterNode nodeAt(URI address) {
+        return nodes().stream()
+                .filter(node -> node.url().getHost().equals(address.getHost()))
+                .findFirst()
+                .orElseThrow();
+    }
+
     int size() {
         return nodes.size();
     }

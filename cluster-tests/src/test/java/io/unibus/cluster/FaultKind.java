@@ -38,16 +38,21 @@ enum FaultKind {
     /** The packets from and to the node are late, and some are lost. */
     CONGEST;
 
+    static final List<String> AN_HOUR_AHEAD = withFakeTime("FAKETIME=+1h");
+
     /**
-     * The words to put before a command that is to run with a clock an hour ahead. They use the library of faketime(1),
+     * Returns the words to put before a command that is to run with a wrong clock. They use the library of faketime(1),
      * since the program itself would not pass on a signal.
      */
-    static final List<String> AN_HOUR_AHEAD = List.of(
-            "env",
-            "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1",
-            "FAKETIME=+1h",
-            "FAKETIME_DONT_FAKE_MONOTONIC=1",
-            "FAKETIME_FORCE_MONOTONIC_FIX=0"); // else the waits of Java end at once, and its threads spin
+    static List<String> withFakeTime(String setting) {
+        return List.of(
+                "env",
+                "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1",
+                setting,
+                "FAKETIME_CACHE_DURATION=1",
+                "FAKETIME_DONT_FAKE_MONOTONIC=1",
+                "FAKETIME_FORCE_MONOTONIC_FIX=0"); // else the waits of Java end at once, and its threads spin
+    }
 
     /** Returns whether it is a fault of the paths between the nodes. */
     boolean isOfNetwork() {

@@ -11,7 +11,7 @@ import org.opentest4j.TestAbortedException;
  *
  * @param obstacles the reasons why other kinds are left out
  */
-record FaultStage(Cluster cluster, List<FaultKind> kinds, List<String> obstacles) {
+record FaultStage(Cluster cluster, List<FaultKind> kinds, boolean canFakeTime, List<String> obstacles) {
     static FaultStage start(Supplier<Cluster.Builder> options) {
         List<FaultKind> kinds = new ArrayList<>(Settings.chaosKinds());
         List<String> obstacles = new ArrayList<>();
@@ -28,7 +28,7 @@ record FaultStage(Cluster cluster, List<FaultKind> kinds, List<String> obstacles
             }
             cluster = options.get().start();
         }
-        return new FaultStage(cluster.awaitReady(), List.copyOf(kinds), List.copyOf(obstacles));
+        return new FaultStage(cluster.awaitReady(), List.copyOf(kinds), noFaketime.isEmpty(), List.copyOf(obstacles));
     }
 
     /** Marks the test as skipped if it has passed without some kinds. */

@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,6 +24,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class FaultSuiteIT {
     private static final int QUEUE_LOGS = 4;
 
+    /** The faults of the worker that go with faults of its node. */
+    private static final Map<FaultKind, PeerFault> PEER_FAULTS = Map.of(
+            FaultKind.KILL_CHILD, PeerFault.CLOCK_BEHIND,
+            FaultKind.KILL_JVM, PeerFault.CLOCK_AHEAD,
+            FaultKind.STOP, PeerFault.KILL);
+
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
@@ -34,10 +42,11 @@ final class FaultSuiteIT {
         cluster.awaitReplicas(cluster.size());
         try (PeerWorkload peers = new PeerWorkload(cluster, scenario.directory("peers"), random)) {
             peers.prepare(QUEUE_LOGS);
-            try (Workload workload = Workload.besidePeers(cluster, random)) {
+            try (FaultyWorker worker = new FaultyWorker(cluster, peers, scenario.directory("worker"));
+                    Workload workload = Workload.besidePeers(cluster, random)) {
                 peers.begin();
                 for (int round = 0; round < Settings.rounds(); round++) {
-                    strikeEachKind(stage, workload, peers);
+                    strikeEachKind(stage, workload, peers, worker);
                 }
                 peers.awaitProgress("after the last fault");
                 workload.stop();
@@ -49,14 +58,19 @@ final class FaultSuiteIT {
         stage.assumeAllKinds();
     }
 
-    private void strikeEachKind(FaultStage stage, Workload workload, PeerWorkload peers) {
+    private void strikeEachKind(FaultStage stage, Workload workload, PeerWorkload peers, FaultyWorker worker)
+            throws IOException {
         List<FaultKind> kinds = new ArrayList<>(stage.kinds());
         Collections.shuffle(kinds, random);
         for (FaultKind kind : kinds) {
-            if (kind == FaultKind.CONGEST) {
-                peers.withSmallWork(() -> strike(kind, workload, peers));
+            Consumer<ClusterNode> fault = victim -> strike(kind, victim, workload, peers);
+            PeerFault ofWorker = PEER_FAULTS.get(kind);
+            if (ofWorker != null && stage.canFakeTime()) {
+                worker.suffer(ofWorker, fault);
+            } else if (kind == FaultKind.CONGEST) {
+                peers.withSmallWork(() -> fault.accept(victim(kind, stage.cluster(), peers)));
             } else {
-                strike(kind, workload, peers);
+                fault.accept(victim(kind, stage.cluster(), peers));
             }
         }
     }
@@ -71,9 +85,9 @@ final class FaultSuiteIT {
         cluster.awaitReady().operate(cluster.node(1), "snapshot", "import", backup);
     }
 
-    private void strike(FaultKind kind, Workload workload, PeerWorkload peers) {
+    private void strike(FaultKind kind, ClusterNode victim, Workload workload, PeerWorkload peers) {
         Cluster cluster = workload.cluster();
-        ClusterNode victim = victim(kind, cluster, peers);
+
         cluster.awaitSafeToStop(victim); // a replica that is still behind would be a second fault
         String when = "during " + kind + " of " + victim.name();
         Fault fault = new FaultRound(cluster, kind, List.of(victim)).run(() -> {

@@ -21,7 +21,6 @@ import io.unibus.protocol.UserRole;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -181,17 +180,12 @@ final class JobFaultsIT {
     }
 
     private Process start(String name, ClusterNode node, BusRoom room, String... more) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                JobPeer.class.getName(),
+        List<String> command = JavaCommand.of(
+                JobPeer.class,
                 node.url().toString(),
                 scenario.directory(name + ".seed").toString(),
                 room.id().value(),
-                scenario.directory(name + ".lines").toString()));
+                scenario.directory(name + ".lines").toString());
         command.addAll(List.of(more));
         Process process = new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -17,14 +17,7 @@ enum Language {
     List<String> installDriver(Scenario scenario) throws IOException, InterruptedException {
         SdkTools tools = new SdkTools(scenario);
         return switch (this) {
-            case JAVA ->
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        JavaDriver.class.getName());
+            case JAVA -> JavaCommand.of(JavaDriver.class);
             case PYTHON -> {
                 tools.assumePython();
                 yield List.of("python3", DRIVERS.resolve("driver.py").toString());

@@ -7,6 +7,7 @@ import io.unibus.client.ProblemException;
 import io.unibus.client.RawHistory;
 import io.unibus.client.UnibusClient;
 import io.unibus.client.UnibusClientBuilder;
+import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.RoomPolicy;
@@ -151,11 +152,20 @@ final class PeerWorkload implements AutoCloseable {
 
     /** Returns the node to which a peer has connected last. The first peer is 0. */
     ClusterNode nodeOf(int peer) {
-        String host = URI.create(Objects.requireNonNull(servers.get(peer))).getHost();
-        return cluster.nodes().stream()
-                .filter(node -> node.url().getHost().equals(host))
-                .findFirst()
-                .orElseThrow();
+        return cluster.nodeAt(URI.create(Objects.requireNonNull(servers.get(peer))));
+    }
+
+    /** Admits a further user, and returns a new room of the first peer with that user in it. */
+    BusRoom roomWith(Identity guest, RoomPolicy policy) {
+        cluster.addMembers(admin, List.of(guest));
+        BusRoom room = roomOf(clients.subList(0, 1), policy).get(0);
+        invite(room, guest.endpoint());
+        Retries.value(
+                "the first node to list the room",
+                () -> cluster.node(1).client(guest).roomsOf(guest.endpoint()).stream()
+                        .findAny()
+                        .orElseThrow(() -> new SetbackException("a stale list of rooms")));
+        return room;
     }
 
     /** Creates rooms until one is shared, since a new cluster first learns that all its nodes can share. */
@@ -172,12 +182,16 @@ final class PeerWorkload implements AutoCloseable {
     static List<BusRoom> roomOf(List<UnibusClient> members, RoomPolicy policy) {
         BusRoom room = Retries.value("a new room", () -> members.get(0).createRoom(Optional.empty(), policy));
         for (UnibusClient guest : members.subList(1, members.size())) {
-            Retries.change("an invitation to room " + room.id(), "member-exists", () -> room.invite(guest.endpoint()));
+            invite(room, guest.endpoint());
         }
         long invited = System.nanoTime();
         return members.stream()
                 .map(member -> Retries.value("room " + room.id() + " to open", () -> open(member, room.id(), invited)))
                 .toList();
+    }
+
+    private static void invite(BusRoom room, Endpoint guest) {
+        Retries.change("an invitation to room " + room.id(), "member-exists", () -> room.invite(guest));
     }
 
     /** Opens a room. The member's node may not list it yet, but only for as long as its view may be stale. */
