@@ -40,7 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that histories of rooms get more replicas when the buckets do, and can be read and written when a node is lost.
  */
 @Tag("long")
-@Tag("alone")
 final class HistoryGrowthIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MESSAGES = 200;

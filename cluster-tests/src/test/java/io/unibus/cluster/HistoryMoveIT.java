@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * <p>Long variant: {@code -Dunibus.moved.messages=100000} {@code -Dunibus.moved.rooms=20} (histories move into a
  * cluster).
  */
-@Tag("alone")
 final class HistoryMoveIT {
     private static final int MESSAGES = Integer.getInteger("unibus.moved.messages", 400);
     private static final int ROOMS = Integer.getInteger("unibus.moved.rooms", 4);

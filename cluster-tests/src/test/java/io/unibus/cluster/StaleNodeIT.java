@@ -23,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a client that asks a node that was just cut off, and so does not know the newest links of a room. */
 @Tag("long")
-@Tag("alone")
 final class StaleNodeIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
