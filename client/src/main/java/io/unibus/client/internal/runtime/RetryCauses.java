@@ -14,14 +14,14 @@ public final class RetryCauses {
 
     /** The message of each task's last failure, the newest last. */
     @GuardedBy("this")
-    private final Map<SerialTask, String> causes = new LinkedHashMap<>();
+    private final Map<Object, String> causes = new LinkedHashMap<>();
 
-    synchronized void note(SerialTask task, Throwable failure) {
+    synchronized void note(Object task, Throwable failure) {
         causes.remove(task);
         causes.put(task, String.valueOf(failure.getMessage()));
     }
 
-    synchronized void forget(SerialTask task) {
+    synchronized void forget(Object task) {
         causes.remove(task);
     }
 
