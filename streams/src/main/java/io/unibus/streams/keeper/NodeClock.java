@@ -61,6 +61,9 @@ public final class NodeClock implements InstantSource {
     @GuardedBy("this")
     private int stableChecks;
 
+    @GuardedBy("this")
+    private boolean hasMajority;
+
     public NodeClock(InstantSource host, LongSupplier nanoTime, boolean isInCluster) {
         this.host = host;
         this.nanoTime = nanoTime;
@@ -80,6 +83,9 @@ public final class NodeClock implements InstantSource {
     public synchronized Instant instant() {
         long nanos = nanoTime.getAsLong();
         Instant present = presentOrigin(nanos);
+        if (agreed.isPresent() && hasMajority && median.isAfter(present.plus(MAX_STEP))) { // as after a sleep
+            return median.plusNanos(nanos);
+        }
         boolean isSetBack = agreed.isEmpty() && present.isBefore(proven.minus(MAX_STEP));
         return (isSetBack ? proven : present).plusNanos(nanos);
     }
@@ -109,6 +115,7 @@ public final class NodeClock implements InstantSource {
      */
     public synchronized void check(Collection<Duration> offsets) {
         long nanos = nanoTime.getAsLong();
+        hasMajority = false;
         if (offsets.size() > 1) {
             followMedian(offsets.stream()
                     .sorted()
@@ -137,7 +144,7 @@ public final class NodeClock implements InstantSource {
     private void followMedian(List<Instant> origins) {
         Instant lower = origins.get((origins.size() - 1) / 2);
         Instant upper = origins.get(origins.size() / 2);
-        boolean hasMajority = isNear(lower, upper);
+        hasMajority = isNear(lower, upper);
         stableChecks = hasMajority && isNear(upper, median) ? Math.min(stableChecks + 1, STABLE_CHECKS) : 0;
         median = upper;
         if (stableChecks == STABLE_CHECKS) {

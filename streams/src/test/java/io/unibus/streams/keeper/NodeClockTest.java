@@ -58,7 +58,7 @@ final class NodeClockTest {
         pass(MINUTE, Duration.ZERO, Duration.ZERO, Duration.ZERO);
         error = MONTH;
         pass(Duration.ofSeconds(4), Duration.ZERO, Duration.ZERO, Duration.ZERO); // the offsets lag
-        assertErrors(Duration.ZERO, Duration.ZERO);
+        assertErrors(MONTH, Duration.ZERO); // a right jump looks the same, and nothing may be born expired
         pass(HOUR.multipliedBy(2), Duration.ZERO, MONTH.negated(), MONTH.negated());
         assertErrors(Duration.ZERO, Duration.ZERO);
         pass(MINUTE, Duration.ZERO, MONTH.negated());

@@ -36,6 +36,9 @@ public final class CheckedClock implements InstantSource {
     private boolean isDisputed;
 
     @GuardedBy("this")
+    private boolean hasSeenTime;
+
+    @GuardedBy("this")
     private Duration leap = Duration.ZERO;
 
     @GuardedBy("this")
@@ -93,12 +96,13 @@ public final class CheckedClock implements InstantSource {
      * Takes the answer of a node.
      *
      * @param errorBefore the {@link #hostError} before the request, since an answer from before a jump says nothing about it
-     * @param nodeTime empty if the answer has none, which leaves only the host's clock to go by
+     * @param nodeTime empty if the answer has none. The host's clock then counts, but only if no answer has ever had a time
      */
     public synchronized void answered(Duration errorBefore, Optional<Instant> nodeTime) {
         Instant shown = host.instant();
         Duration error = Duration.between(timeAt(shown), shown);
-        if (!isWithin(MAX_STEP, error.minus(errorBefore))) {
+        hasSeenTime |= nodeTime.isPresent();
+        if (!isWithin(MAX_STEP, error.minus(errorBefore)) || (hasSeenTime && nodeTime.isEmpty())) {
             return;
         }
         Duration hostAhead = Duration.between(nodeTime.orElse(shown), shown);

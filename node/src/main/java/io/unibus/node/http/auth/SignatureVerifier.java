@@ -170,7 +170,7 @@ final class SignatureVerifier {
     /** Disregards the times that a clock has left which was ahead. They would refuse all requests until they have come. */
     private boolean mayPrecedeStart(Instant created) {
         long uptime = nanoTime.getAsLong() - startedNanos;
-        // Unlike the host's clock, this one cannot be set back to make old signatures valid again.
+        // Unlike the host's clock, this one cannot be set back before its proven time.
         Instant latestPossible = clock.instant().plus(TOLERANCE);
         watermark.lowerTo(latestPossible);
         return (created.isBefore(started)
