@@ -11,6 +11,8 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.chain.MemberName;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,9 +35,10 @@ final class FileListCommand extends FileRoomCommand {
 
     @Override
     void run(RoomFiles files, Endpoint self) {
+        Set<String> unexpired = files.list().stream().map(StoredFile::id).collect(Collectors.toSet());
         List<StoredFile> shown = files.listAll().stream()
                 .filter(file -> all
-                        || file.kind() == StoredFile.Kind.FILE
+                        || unexpired.contains(file.id())
                         || (file.kind() == StoredFile.Kind.UNFINISHED
                                 && file.sender().equals(self)))
                 .toList();

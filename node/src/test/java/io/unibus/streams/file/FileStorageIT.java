@@ -31,6 +31,8 @@ import io.unibus.protocol.internal.file.FileReservation;
 import io.unibus.protocol.internal.file.FileStatus;
 import io.unibus.protocol.internal.file.SealedDescriptor;
 import io.unibus.protocol.internal.queue.CheckpointManifest;
+import io.unibus.store.Outcome;
+import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.streams.history.queue.TestQueue;
 import io.unibus.streams.history.stream.QueueStream;
@@ -47,6 +49,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -277,6 +280,29 @@ final class FileStorageIT {
         alice.assertWhole(1);
         sweepAfter(Duration.ofDays(7));
         assertThat(storedChunks()).isEmpty();
+    }
+
+    @Test
+    void fileThatTheSweepSparesAfterItsExpiryCanBeListedAndDeleted() {
+        alice.put(1, 1, WEEK);
+        FileIndex index = new FileIndex(System::nanoTime);
+        FileBudget budget = new FileBudget(
+                storage, index, new FileLimits(1, OptionalLong.empty(), "", ""), () -> 1, FileCluster.STANDALONE);
+        TestQueue.await("the room is seen", () -> store.findRoom(alice.room()).isPresent());
+        RoomState room = store.findRoom(alice.room()).orElseThrow();
+        FileAccess later = new FileAccess(
+                storage,
+                index,
+                budget,
+                () -> {},
+                room.room(),
+                room.member(ALICE.endpoint()).orElseThrow(),
+                Instant.now().plus(Duration.ofDays(8)));
+
+        assertThat(later.list(Optional.empty(), 1, false).files()).isEmpty();
+        assertThat(later.list(Optional.empty(), 1, true).files()).containsExactly(alice.status(1));
+        assertThat(later.delete(id(1))).isEqualTo(Outcome.done(id(1)));
+        assertThat(alice.list("?all=true").files()).isEmpty();
     }
 
     private void checkpoint(long position, int... files) {

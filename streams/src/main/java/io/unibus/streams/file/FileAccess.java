@@ -106,8 +106,9 @@ public final class FileAccess {
 
     private boolean isListed(FileRecord file, boolean all) {
         return file.key().room().equals(room.roomId())
-                && (all || (file.isComplete() && !file.reservation().isHeld()))
-                && file.isLive(now);
+                && (all
+                        ? file.takesSpace()
+                        : file.isComplete() && !file.reservation().isHeld() && file.isLive(now));
     }
 
     public Outcome<FileId> write(FileId id, int chunk, byte[] bytes) {
@@ -166,7 +167,7 @@ public final class FileAccess {
     }
 
     public Outcome<FileId> delete(FileId id) {
-        return live(id, storage.find(keyOf(id), Freshness.CONFIRMED))
+        return present(id, storage.find(keyOf(id), Freshness.CONFIRMED).filter(FileRecord::takesSpace))
                 .flatMap(file -> caller.isOwner() ? Outcome.done(file) : own(file))
                 .map(file -> {
                     storage.delete(file, now);
@@ -188,8 +189,11 @@ public final class FileAccess {
     }
 
     private Outcome<FileRecord> live(FileId id, Optional<FileRecord> found) {
-        return found.filter(file -> file.isLive(now))
-                .map(Outcome::done)
+        return present(id, found.filter(file -> file.isLive(now)));
+    }
+
+    private Outcome<FileRecord> present(FileId id, Optional<FileRecord> found) {
+        return found.map(Outcome::done)
                 .orElseGet(() -> refused(
                         RejectionCode.FILE_NOT_FOUND,
                         "Room " + room.roomId() + " has no file " + id + "; it may have expired or been deleted."));

@@ -81,6 +81,11 @@ record FileRecord(
         return phase == Phase.COMPLETE;
     }
 
+    /** Returns whether it has not been deleted. After a jump of the clock, that lasts beyond its expiry. */
+    boolean takesSpace() {
+        return phase == Phase.UPLOADING || isComplete();
+    }
+
     /** Returns whether it is neither deleted, expired nor abandoned. */
     boolean isLive(Instant now) {
         return switch (phase) {

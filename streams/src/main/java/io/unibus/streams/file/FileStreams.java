@@ -156,7 +156,7 @@ public final class FileStreams {
                 throw contended(file.key());
             }
             present = find(file.key(), Freshness.CONFIRMED)
-                    .filter(found -> found.upload().equals(file.upload()) && found.isLive(now));
+                    .filter(found -> found.upload().equals(file.upload()) && found.takesSpace());
         }
     }
 

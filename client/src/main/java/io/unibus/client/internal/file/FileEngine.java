@@ -202,8 +202,15 @@ public final class FileEngine implements RoomFiles, HeldFiles {
             FileId id = ID_FORM.matcher(nameOrId).matches()
                     ? new FileId(nameOrId)
                     : resolve(transfer, nameOrId).id();
-            var unused = transfer.ask(
-                    storage -> storage.status(id)); // a repeated deletion cannot tell whether the file existed
+            try { // a repeated deletion cannot tell whether the file existed
+                var unused = transfer.ask(storage -> storage.status(id));
+            } catch (ProblemException e) {
+                // An expired file has no status, but can still take space.
+                if (!e.hasCode("file-not-found")
+                        || listAll().stream().noneMatch(file -> file.id().equals(id.hex()))) {
+                    throw e;
+                }
+            }
             transfer.tell(storage -> storage.delete(id));
         }
     }
