@@ -12,10 +12,13 @@ import io.unibus.client.job.IncomingJob;
 import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobHandler;
 import io.unibus.client.job.JobRequest;
+import io.unibus.client.job.JobResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +107,32 @@ final class FullQueueTest {
         other.cancel();
         assertDone(List.of(second), 2);
         assertThat(second.details().progress()).contains("begun");
+    }
+
+    @Test
+    void handlersWaitWithNoMoreBytesThanTheLineToAGatewayHolds() {
+        JobHandle other = scene.submit(JobRequest.to("nobody").text("x".repeat(700_000)));
+        List<JobHandle> jobs = scene.jobs(scene.world.alice).submitAll(Collections.nCopies(15, JOB));
+        AtomicInteger running = new AtomicInteger();
+        work(scene.world.bob, 16, job -> {
+            running.incrementAndGet();
+            try {
+                step(job, "large", 600_000);
+            } finally {
+                running.decrementAndGet();
+            }
+        });
+        scene.world.time.pass(NAP);
+
+        assertThat(running).hasValue(13);
+        // The steps pass through the log twice over, so each result must be awaited before it comes.
+        List<CompletableFuture<JobResult>> results =
+                jobs.stream().map(JobHandle::result).toList();
+        other.cancel();
+        scene.world.time.pass(NAP.multipliedBy(4));
+        assertThat(results)
+                .allSatisfy(result -> assertThat(result).isCompletedWithValueMatching(done -> done.attempt() == 1));
+        assertThat(worked).doesNotHaveDuplicates().hasSize(15);
     }
 
     @Test

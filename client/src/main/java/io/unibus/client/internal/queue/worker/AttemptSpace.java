@@ -124,6 +124,13 @@ final class AttemptSpace {
         }
     }
 
+    /** Notes that the handler has gone on, so that a later failure has another cause. */
+    void forgetRefusal() {
+        synchronized (live) {
+            refusal = Optional.empty();
+        }
+    }
+
     Optional<CallException> refusal() {
         synchronized (live) {
             return refusal;

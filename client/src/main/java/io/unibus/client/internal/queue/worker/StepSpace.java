@@ -39,13 +39,16 @@ final class StepSpace {
 
     private static final int MAX_KEPT_STEPS = 2_000;
 
+    /** The most bytes with which handlers wait. The libraries in other languages hold back their requests at twice as many. */
+    private static final long MAX_BLOCKED_BYTES = 8 << 20;
+
     private static final long CHECK_INTERVAL = Duration.ofSeconds(1).toNanos();
 
     /** The pause after a pass over the ledger for each of its jobs, so that a large queue spends little time on them. */
     private static final long NANOS_PER_JOB = 2_000;
 
     /** The time after which a step takes the share of a leader that is awake. That one may be waiting for this very job. */
-    private static final long PATIENCE = Duration.ofMinutes(10).toNanos();
+    private static final long LEADER_TIMEOUT = Duration.ofMinutes(10).toNanos();
 
     private static final long POSTPONEMENT_MILLIS = 60_000;
     private static final String REASON =
@@ -110,6 +113,7 @@ final class StepSpace {
         Pending added = new Pending(attempt, step, live.clock().now());
         synchronized (live) {
             pending.add(added);
+            attempt.space.forgetRefusal();
             if (fits(added, StepPrecedence.FIRST_STEP)) {
                 send(added);
             } else {
@@ -192,7 +196,27 @@ final class StepSpace {
             for (List<Pending> steps : services.values()) {
                 reviewService(steps);
             }
+            limitBlockedBytes();
         }
+    }
+
+    @GuardedBy("live")
+    private void limitBlockedBytes() {
+        long bytes = 0;
+        for (Pending one : List.copyOf(pending)) {
+            if (one.isWaiting && !one.isSent && !one.attempt.decided().isDone()) {
+                bytes += one.charge;
+                if (bytes > MAX_BLOCKED_BYTES) {
+                    park(one, mayKeepValue());
+                }
+            }
+        }
+    }
+
+    @GuardedBy("live")
+    private boolean mayKeepValue() {
+        return pending.size() < MAX_KEPT_STEPS
+                && pending.stream().mapToLong(one -> one.charge).sum() < MAX_KEPT_BYTES;
     }
 
     @GuardedBy("live")
@@ -202,7 +226,7 @@ final class StepSpace {
                 live.state(), jobOf(steps.get(0)), job -> job.due() <= now && slots.applyAsInt(job.source()) > 0);
         List<Pending> waiting = new ArrayList<>();
         for (Pending one : steps) {
-            boolean isOverdue = order.leader().due() <= now && live.clock().now() - one.since > PATIENCE;
+            boolean isOverdue = order.leader().due() <= now && live.clock().now() - one.since > LEADER_TIMEOUT;
             int share = isOverdue ? StepPrecedence.LEADER : order.shareOf(jobOf(one));
             if (slots.applyAsInt(one.attempt.job.source()) == 0) { // a worker that stops would lose the value
                 share = Math.max(share, StepPrecedence.LATER_STEP);
@@ -240,7 +264,7 @@ final class StepSpace {
             one.isWaiting = true;
             one.attempt.space.beginWait(REASON);
             if (live.clock().now() >= warnAt) {
-                warnAt = live.clock().now() + PATIENCE;
+                warnAt = live.clock().now() + LEADER_TIMEOUT;
                 ClientLog.warn("job {0} waits for space for {1}", one.step.job(), REASON);
             }
         }
@@ -259,8 +283,7 @@ final class StepSpace {
     /** Finds a slot for a job with a larger share. If even the leader waits, any job gets one, since it may need no space to finish. */
     @GuardedBy("live")
     private void makeWay(StepPrecedence order, LedgerJob due, List<Pending> waiting) {
-        boolean mayKeep = pending.size() < MAX_KEPT_STEPS
-                && pending.stream().mapToLong(one -> one.charge).sum() < MAX_KEPT_BYTES;
+        boolean mayKeep = mayKeepValue();
         boolean takesAny =
                 mayKeep && waiting.stream().anyMatch(one -> order.shareOf(jobOf(one)) == StepPrecedence.LEADER);
         Pending last = null;
