@@ -24,3 +24,10 @@ class PydanticTest(Test):
     def test_invalid_input_names_its_field(self) -> None:
         with self.fails("invalid-input", "0.itemCount: "):
             FakeJob('[{"due": "2030-01-02", "itemCount": 0}]').run_sync(lambda job, orders: None, input=list[Order])
+
+    def test_step_that_would_lose_a_field_is_refused(self) -> None:
+        class Login(pydantic.BaseModel):
+            token: pydantic.SecretStr
+
+        with self.fails("invalid-value", "token"):
+            FakeJob("").run_sync(lambda job: job.step("a", lambda: Login(token="x"), type=Login))

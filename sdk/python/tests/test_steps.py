@@ -51,6 +51,22 @@ class StepsTest(Test):
         self.assertEqual(list(fake.steps), ["send", "send ↻2", "send ↻2 ↻1", "😀" * 127, hashed, "other"])
         self.assertEqual((fake.sleeps, len(logs.output)), ({"send ↻3": 1}, 2))
 
+    def test_inner_steps_are_neither_skipped_by_a_replay_nor_repeated_by_another_try(self) -> None:
+        def handler(job: sync.IncomingJob) -> object:
+            def send() -> int:
+                return job.step("send", lambda: next(numbers))
+
+            first = job.step("a", send)
+            job.sleep("nap", 1)
+            for name in "bc":
+                with self.assertRaises(ZeroDivisionError):
+                    job.step(name, lambda: send() / 0)
+            return [first, job.step("c", send)]
+
+        numbers, fake = iter(range(1, 9)), FakeJob("")
+        with patch("unibus._steps._log_once"):
+            self.assertEqual((fake.run_sync(handler).json(), fake.steps["c ↻0"]), ([1, 3], "73656e64 3"))
+
     @asynchronous
     async def test_overlap_fails_also_in_a_replay(self) -> None:
         with self.fails("step-overlap", "'a'"):

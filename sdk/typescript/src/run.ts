@@ -1,5 +1,6 @@
 // Names the steps and sleeps of one run of a handler, and lets those that have begun finish.
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import { CallError, PermanentError } from './errors.js';
 import { type Deferred, deferred, onAbort, settled } from './waiting.js';
@@ -7,14 +8,19 @@ import { type Deferred, deferred, onAbort, settled } from './waiting.js';
 const FINISH_MS = 60_000;
 const MAX_LOGGED = 1000;
 
-/** `settled` resolves when nothing needs to wait for it any more. */
-type Use = { isSleep: boolean; settled: Deferred<void> };
+type Use = {
+  isSleep: boolean;
+  /** The names that were used inside it, each with its count before that. */
+  inner: Map<string, number>;
+  /** Resolves when nothing needs to wait for it any more. */
+  settled: Deferred<void>;
+};
 
 const enclosing = new AsyncLocalStorage<readonly Use[]>();
 const logged = new Set<string>();
 
 /** Returns the name under which a use of a name is stored. All languages follow the rule in gateway/PROTOCOL.md. */
-function storedName(name: string, use: number): string {
+export function storedName(name: string, use: number): string {
   if (use === 1 && !/ ↻[0-9]+$/.test(name)) return name;
   const derived = `${name} ↻${use}`;
   return derived.length <= 256 ? derived : `${createHash('sha256').update(name).digest('hex')} ↻0${use}`;
@@ -26,6 +32,8 @@ export class StepRun {
   readonly #log: (line: string) => void;
   readonly #counts = new Map<string, number>();
   readonly #open = new Map<string, Use>();
+  /** The steps that threw, for as long as another try can take over their inner steps. */
+  readonly #failed = new Map<string, Use>();
   #isEnded = false;
 
   constructor(abort: AbortController, service: string, log: (line: string) => void) {
@@ -51,6 +59,19 @@ export class StepRun {
     });
   }
 
+  /** Returns the note that a running step leaves for a replay, which skips its inner steps. It is empty if there were none. */
+  innerCounts(name: string): string {
+    const names = [...(this.#open.get(name)?.inner.keys() ?? [])];
+    return names.map((inner) => `${Buffer.from(inner).toString('hex')} ${this.#counts.get(inner)}`).join('\n');
+  }
+
+  skipInner(note: string): void {
+    for (const line of note.split('\n')) {
+      const [name = '', count] = line.split(' ');
+      this.#setCount(Buffer.from(name, 'hex').toString(), Number(count));
+    }
+  }
+
   /** Runs a handler, and then lets its steps finish. */
   async around<T>(handler: () => T): Promise<Awaited<T>> {
     try {
@@ -63,21 +84,34 @@ export class StepRun {
 
   async #use<T>(name: string, isSleep: boolean, body: (stored: string, use: Use) => Promise<T>): Promise<T> {
     this.#checkRunning();
-    if (this.#open.has(name)) {
+    const outer = this.#outer();
+    if (this.#open.has(name) || [...this.#open.values()].some((other) => other.inner.has(name) && !outer.includes(other))) {
       throw new PermanentError('step-overlap', `Two steps named '${name}' overlap, so a replay could swap them: give each its own name`);
     }
+    for (const [inner, before] of this.#failed.get(name)?.inner ?? []) this.#counts.set(inner, before);
+    this.#failed.delete(name);
     const count = (this.#counts.get(name) ?? 0) + 1;
     if (count > 1) this.#logRepeated(name);
-    const use = { isSleep, settled: deferred() };
+    const use = { isSleep, inner: new Map<string, number>(), settled: deferred() };
     this.#open.set(name, use);
     try {
       const value = await body(storedName(name, count), use);
-      this.#counts.set(name, count);
+      this.#setCount(name, count);
       return value;
+    } catch (error) {
+      if (use.inner.size > 0) this.#failed.set(name, use);
+      throw error;
     } finally {
       this.#open.delete(name);
       use.settled.resolve();
     }
+  }
+
+  #setCount(name: string, count: number): void {
+    const before = this.#counts.get(name) ?? 0;
+    for (const { inner } of this.#outer()) inner.set(name, inner.get(name) ?? before);
+    for (const [key, { inner }] of this.#failed) if (inner.has(name)) this.#failed.delete(key);
+    this.#counts.set(name, Math.max(before, count));
   }
 
   #logRepeated(name: string): void {

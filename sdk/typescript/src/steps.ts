@@ -4,7 +4,7 @@ import { Buffer } from 'node:buffer';
 import { RECORD_BYTES } from './contents.js';
 import { CallError, JobSleep } from './errors.js';
 import { JSON_TYPE } from './json.js';
-import type { StepRun } from './run.js';
+import { type StepRun, storedName } from './run.js';
 import { check, type Schema } from './schema.js';
 import type { Body, Content } from './types.js';
 import { storable } from './values.js';
@@ -53,19 +53,25 @@ export function stepsOf(queue: StepStore, steps: StepRun): JobSteps {
     async step<T>(name: string, work: () => unknown, { type }: { type?: Schema<T> } = {}) {
       if (typeof work !== 'function') throw new TypeError(`The step '${name}' needs a function, not its result: write () => ...`);
       const read = (stored: Content) => (type ? check(type, decodeStep(stored), `The value of the step '${name}'`) : decodeStep<T>(stored));
-      return await steps.step(name, async (storedName) => {
-        const stored = await whileRunning(() => queue.find(storedName));
-        if (stored) return await read(stored);
+      return await steps.step(name, async (key) => {
+        const stored = await whileRunning(() => queue.find(key));
+        if (stored) {
+          const note = await whileRunning(() => queue.find(storedName(key, 0)));
+          if (note) steps.skipInner(note.text);
+          return await read(stored);
+        }
         const value = encodeStep(name, await work(), type !== undefined);
         // A stored value that does not fit would also fail each retry.
         if (type) await read(decode({ type: typeof value === 'string' ? 'text/plain' : '', ...encodeBody(value) }));
-        return await read(await whileRunning(() => queue.store(storedName, value)));
+        const counts = steps.innerCounts(name);
+        if (counts) await whileRunning(() => queue.store(storedName(key, 0), counts));
+        return await read(await whileRunning(() => queue.store(key, value)));
       });
     },
     async sleep(name, durationMs) {
       if (!Number.isFinite(durationMs) || durationMs < 0) throw new RangeError(`The sleep '${name}' cannot last ${durationMs} ms`);
-      await steps.sleep(name, async (storedName) => {
-        const isAsleep = await whileRunning(() => queue.beginSleep(storedName, Math.ceil(durationMs)));
+      await steps.sleep(name, async (key) => {
+        const isAsleep = await whileRunning(() => queue.beginSleep(key, Math.ceil(durationMs)));
         if (isAsleep) run.abort(new JobSleep('The job sleeps: let this error end the handler'));
         run.signal.throwIfAborted();
       });

@@ -29,6 +29,21 @@ test('each use of a name is a step with the name that all languages derive', asy
   );
 });
 
+test('inner steps are neither skipped by a replay nor repeated by another try', async (t) => {
+  t.mock.method(console, 'warn', () => {});
+  const fake = new FakeJob('');
+  let runs = 0;
+  const result = await fake.run(async ({ step, sleep }) => {
+    const send = () => step('send', () => ++runs);
+    const first = await step('a', send);
+    await sleep('nap', 1);
+    for (const name of ['b', 'c']) await assert.rejects(step(name, () => send().then(refuse)));
+    return [first, await step('c', send)];
+  });
+
+  assert.deepEqual([result.json(), fake.steps['c ↻0']], [[1, 3], '73656e64 3']);
+});
+
 test('a step that has begun finishes beside a failure or a sleep, but not after a cancel', async () => {
   const fake = new FakeJob('');
   let runs = 0;

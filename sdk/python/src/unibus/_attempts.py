@@ -20,7 +20,7 @@ from ._failures import is_cancelling
 from ._files import absolute
 from ._gateway import Gateway
 from ._hooks import NO_SCOPE, Scope, ScopedHandler
-from ._steps import StepRun, Steps
+from ._steps import StepRun, Steps, stored_name
 from ._values import Content, JobPayload, _JobData, json_content
 from ._wire import Json
 
@@ -111,15 +111,20 @@ class IncomingJob(_JobFields):
             value = decode_step(content)
             return value if type is None else _typed.convert(value, type, f"the value of the step {name!r}")
 
-        async def find_or_store(stored_name: str) -> object:
-            stored = await self._running().find_step(stored_name)
-            if stored is None:
-                value = work()
-                encoded = encode_step(name, await value if inspect.isawaitable(value) else value)
-                if type is not None:
-                    read(encoded)  # a stored value that does not fit would also fail each retry
-                stored = await self._running().store_step(stored_name, encoded)
-            return read(stored)
+        async def find_or_store(key: str) -> object:
+            if (stored := await self._running().find_step(key)) is not None:
+                if (note := await self._running().find_step(stored_name(key, 0))) is not None:
+                    await self._running().run.skip_inner(name, note.text)
+                return read(stored)
+            value = work()
+            if inspect.isawaitable(value):
+                value = await value
+            encoded = encode_step(name, value)
+            if type is not None:  # a stored value that does not fit would also fail each retry
+                _typed.require_same(value, read(encoded), f"the value of the step {name!r}")
+            if counts := await self._running().run.inner_counts(name):
+                await self._running().store_step(stored_name(key, 0), encode_step(name, counts))
+            return read(await self._running().store_step(key, encoded))
 
         return await self._running().run.step(name, find_or_store)
 

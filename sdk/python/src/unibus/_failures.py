@@ -49,6 +49,8 @@ def chosen_error(error: BaseException) -> CallError | None:
 
 def describe(error: BaseException, details: bool) -> str:
     """The text of a foreign exception may hold secrets, so without `details` others learn only its class."""
+    if sys.version_info >= (3, 11) and isinstance(error, BaseExceptionGroup):  # noqa: F821
+        return describe(error.exceptions[0], details)
     if details:
         message = "".join(traceback.format_exception_only(error)).strip()[:_PART_LENGTH]
         stack = "".join(traceback.format_tb(error.__traceback__, -5)).rstrip()

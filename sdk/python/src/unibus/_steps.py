@@ -47,6 +47,9 @@ class StepUse:
     name: str
     stored: str
     is_sleep: bool
+    outer: tuple[StepUse, ...]
+    inner: dict[str, int] = field(default_factory=dict)
+    """The names that were used inside it, each with its count before that."""
     settled: asyncio.Event = field(default_factory=asyncio.Event)
     """Is set when nothing needs to wait for it any more."""
     task: asyncio.Future[object] | None = None
@@ -70,6 +73,11 @@ class Steps(Protocol):
 
     async def sleep(self, name: str, duration: float) -> None: ...
 
+    async def inner_counts(self, name: str) -> str:
+        """Returns the note that a running step leaves for a replay, which skips its inner steps. It is empty if there were none."""
+
+    async def skip_inner(self, name: str, note: str) -> None: ...
+
 
 class StepRun:
     """The steps of one run. It lives on the event loop. `begin_sleep` returns false if that sleep is over."""
@@ -80,6 +88,7 @@ class StepRun:
         self._begin_sleep = begin_sleep
         self._uses: Counter[str] = Counter()
         self._open: dict[str, StepUse] = {}
+        self._failed: dict[str, StepUse] = {}  # for as long as another try can take over their inner steps
         self._failures = 0
         self._ended = False
 
@@ -120,20 +129,38 @@ class StepRun:
         finally:
             self.end(use, is_over)
 
+    async def inner_counts(self, name: str) -> str:
+        return "\n".join(f"{inner.encode().hex()} {self._uses[inner]}" for inner in self._open[name].inner)
+
+    async def skip_inner(self, name: str, note: str) -> None:
+        for inner, count in map(str.split, note.splitlines()):
+            self._set_count(self._open[name], bytes.fromhex(inner).decode(), int(count))
+
     async def begin(self, name: str, *, is_sleep: bool = False) -> StepUse:
         while earlier := self._awaited_before(name, is_sleep):
-            await (asyncio.wait([earlier.task]) if earlier.task else earlier.settled.wait())
+            if earlier.task:
+                await asyncio.wait([earlier.task], timeout=FINISH_SECONDS)
+                earlier.task.cancel()
+            else:
+                await earlier.settled.wait()
         self._check_running()
-        if name in self._open:
+        outer = tuple(use for use in _enclosing.get() if self._open.get(use.name) is use)
+        if name in self._open or any(name in use.inner for use in self._open.values() if use not in outer):
             raise PermanentError("step-overlap", f"two steps named {name!r} overlap, so a replay could swap them: give each its own name")
+        if failed := self._failed.pop(name, None):
+            for inner, count in failed.inner.items():
+                self._uses[inner] = count
         if self._uses[name]:
             _log_once(self._service, name)
-        use = self._open[name] = StepUse(name, stored_name(name, self._uses[name] + 1), is_sleep)
+        use = self._open[name] = StepUse(name, stored_name(name, self._uses[name] + 1), is_sleep, outer)
         return use
 
     def end(self, use: StepUse, succeeded: bool) -> None:
         del self._open[use.name]
-        self._uses[use.name] += succeeded and not use.abandoned
+        if succeeded and not use.abandoned:
+            self._set_count(use, use.name, self._uses[use.name] + 1)
+        elif use.inner:
+            self._failed[use.name] = use
         use.settled.set()
 
     async def finish(self, *, cancelled: bool) -> None:
@@ -146,6 +173,12 @@ class StepRun:
             for use in self._open.values():
                 if use.task:
                     use.task.cancel()
+
+    def _set_count(self, use: StepUse, name: str, count: int) -> None:
+        for outer in use.outer:
+            outer.inner.setdefault(name, self._uses[name])
+        self._failed = {key: step for key, step in self._failed.items() if name not in step.inner}
+        self._uses[name] = max(self._uses[name], count)
 
     def _awaited_before(self, name: str, is_sleep: bool) -> StepUse | None:
         if same := self._open.get(name):

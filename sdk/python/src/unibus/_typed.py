@@ -46,6 +46,14 @@ def plain(value: Any) -> object:
     raise TypeError(f"JSON has no {type(value).__name__}")
 
 
+def require_same(value: Any, read: Any, what: str) -> None:
+    """Refuses a model of pydantic that loses a field in JSON, as a `SecretStr` or a `serialization_alias` does."""
+    if type(value) is type(read) and hasattr(value, "model_dump"):
+        before, after = value.model_dump(), read.model_dump()
+        if isinstance(before, dict) and (lost := [str(name) for name in before if before[name] != after.get(name)]):
+            raise InvalidValueError("invalid-value", f"{what} would not come back the same from JSON: {', '.join(lost[:_NAMED_FIELDS])}")
+
+
 def parse(data: bytes, kind: object, what: str = "the value", code: str = "invalid-value") -> Any:
     try:
         value = json.loads(data)

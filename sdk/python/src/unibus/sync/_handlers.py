@@ -102,6 +102,12 @@ class _BlockingSteps(_HandlerBound[StepRun]):
     async def sleep(self, name: str, duration: float) -> None:
         self._run(lambda: self._twin.sleep(name, duration))
 
+    async def inner_counts(self, name: str) -> str:
+        return self._run(lambda: self._twin.inner_counts(name))
+
+    async def skip_inner(self, name: str, note: str) -> None:
+        self._run(lambda: self._twin.skip_inner(name, note))
+
 
 class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
     def __init__(self, twin: _attempts.Attempt, cancellation: Cancellation) -> None:

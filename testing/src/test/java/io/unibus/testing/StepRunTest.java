@@ -8,6 +8,7 @@ import io.unibus.client.job.JobFailureException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +41,23 @@ final class StepRunTest {
                         wide,
                         "35323b225209c5017e00a05f4ad5e9be85d9a373b1367d697f23ee2f6538797c ↻02");
         assertThat(fake.sleeps()).containsOnlyKeys("send ↻3");
+    }
+
+    @Test
+    void innerStepsAreNeitherSkippedByAReplayNorRepeatedByAnotherTry() throws Exception {
+        fake.run(job -> {
+            Callable<String> send = () -> job.step("send", () -> "run " + runs.incrementAndGet());
+            job.step("a", send);
+            job.sleep("nap", Duration.ofHours(1));
+            Callable<String> sendAndFail = () -> {
+                throw new IOException(send.call());
+            };
+            assertThatThrownBy(() -> job.step("b", sendAndFail)).hasMessage("run 2");
+            assertThatThrownBy(() -> job.step("c", sendAndFail)).hasMessage("run 3");
+            assertThat(job.step("c", send)).isEqualTo("run 3");
+        });
+
+        assertThat(fake.findStep("c ↻0").orElseThrow().text()).isEqualTo("73656e64 3");
     }
 
     @Test

@@ -3,9 +3,11 @@ package io.unibus.client.job;
 import io.unibus.protocol.digest.Sha256Digest;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The names under which steps are stored. All languages follow the rule in {@code gateway/PROTOCOL.md}. */
 final class StepNames {
@@ -29,6 +31,28 @@ final class StepNames {
                     service,
                     name);
         }
+        return derived(name, use);
+    }
+
+    /** Returns the name of the note that counts the names used inside a step. */
+    static String ofInnerCounts(String stored) {
+        return derived(stored, 0);
+    }
+
+    /** Returns a line of that note. */
+    static String formatCount(String name, int count) {
+        return HexFormat.of().formatHex(name.getBytes(StandardCharsets.UTF_8)) + " " + count;
+    }
+
+    static Map<String, Integer> parseCounts(String note) {
+        return note.lines()
+                .map(line -> line.split(" ", 2))
+                .collect(Collectors.toMap(
+                        words -> new String(HexFormat.of().parseHex(words[0]), StandardCharsets.UTF_8),
+                        words -> Integer.parseInt(words[1])));
+    }
+
+    private static String derived(String name, int use) {
         String derived = name + " ↻" + use;
         return derived.length() <= MAX_LENGTH ? derived : digestOf(name) + " ↻0" + use;
     }

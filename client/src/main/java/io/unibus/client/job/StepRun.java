@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +26,16 @@ public final class StepRun {
     private static final System.Logger log = System.getLogger("io.unibus.client.UnibusClient");
     private static final int FINISH_SECONDS = 60;
 
-    /** @param settled completes when nothing needs to wait for it any more */
+    /**
+     * @param inner the names that were used inside it, each with its count before that
+     * @param settled completes when nothing needs to wait for it any more
+     */
     private record Use(
             String name,
             String stored,
             boolean isSleep,
             @Nullable Use outer,
+            Map<String, Integer> inner,
             CompletableFuture<Boolean> settled) {}
 
     private final IncomingJob job;
@@ -40,6 +45,10 @@ public final class StepRun {
 
     @GuardedBy("this")
     private final Map<String, Use> open = new HashMap<>();
+
+    /** The steps that threw, for as long as another try can take over their inner steps. */
+    @GuardedBy("this")
+    private final Map<String, Use> failed = new HashMap<>();
 
     @GuardedBy("this")
     private final Map<Thread, Use> enclosing = new HashMap<>();
@@ -70,12 +79,34 @@ public final class StepRun {
         Use use = begin(name, false);
         try {
             Optional<CallPart> found = job.findStep(use.stored());
-            CallPart value = found.isPresent() ? found.get() : job.storeStep(use.stored(), type, inside(name, work));
+            CallPart value = found.isPresent() ? found.get() : runAndStore(use, type, work);
+            if (found.isPresent()) {
+                job.findStep(StepNames.ofInnerCounts(use.stored()))
+                        .ifPresent(note -> StepNames.parseCounts(note.text())
+                                .forEach((inner, count) -> setCount(use, inner, count)));
+            }
             count(use);
             return value;
         } finally {
             end(use);
         }
+    }
+
+    /** A replay skips the inner steps, so it needs their counts to name the later ones. */
+    private CallPart runAndStore(Use use, MessageType type, Callable<byte[]> work) throws Exception {
+        byte[] value = inside(use.name(), work);
+        String note = innerCounts(use);
+        if (!note.isEmpty()) {
+            job.storeStep(
+                    StepNames.ofInnerCounts(use.stored()), MessageType.TEXT, note.getBytes(StandardCharsets.UTF_8));
+        }
+        return job.storeStep(use.stored(), type, value);
+    }
+
+    private synchronized String innerCounts(Use use) {
+        return use.inner().keySet().stream()
+                .map(name -> StepNames.formatCount(name, counts.getOrDefault(name, 0)))
+                .collect(Collectors.joining("\n"));
     }
 
     /** Runs code as a part of a running step, so that it never waits for that step. If no such step runs, it just runs the code. */
@@ -132,7 +163,7 @@ public final class StepRun {
             CompletableFuture<?> sleeps;
             synchronized (this) {
                 requireRunning();
-                if (open.containsKey(name)) {
+                if (overlaps(name, outer)) {
                     throw JobFailureException.permanent(
                             "step-overlap",
                             "two steps named '" + name
@@ -140,14 +171,25 @@ public final class StepRun {
                 }
                 sleeps = settled(Use::isSleep);
                 if (!mayWait || sleeps.isDone()) {
+                    Optional.ofNullable(failed.remove(name)).map(Use::inner).ifPresent(counts::putAll);
                     String stored = StepNames.stored(job.service(), name, counts.getOrDefault(name, 0) + 1);
-                    Use use = new Use(name, stored, isSleep, outer, new CompletableFuture<>());
+                    Use use = new Use(name, stored, isSleep, outer, new HashMap<>(), new CompletableFuture<>());
                     open.put(name, use);
                     return use;
                 }
             }
             mayWait = await(sleeps);
         }
+    }
+
+    /** A name that was used inside a step belongs to that step until it ends. */
+    private synchronized boolean overlaps(String name, @Nullable Use within) {
+        Map<String, Use> others = new HashMap<>(open);
+        for (Use outer = within; outer != null; outer = outer.outer()) {
+            others.remove(outer.name());
+        }
+        return open.containsKey(name)
+                || others.values().stream().anyMatch(use -> use.inner().containsKey(name));
     }
 
     private synchronized void requireRunning() {
@@ -158,11 +200,24 @@ public final class StepRun {
     }
 
     private synchronized void count(Use use) {
-        counts.merge(use.name(), 1, Integer::sum);
+        use.inner().clear();
+        setCount(use, use.name(), counts.getOrDefault(use.name(), 0) + 1);
+    }
+
+    private synchronized void setCount(Use use, String name, int count) {
+        int before = counts.getOrDefault(name, 0);
+        for (Use outer = use.outer(); outer != null; outer = outer.outer()) {
+            outer.inner().putIfAbsent(name, before);
+        }
+        failed.values().removeIf(step -> step.inner().containsKey(name));
+        counts.put(name, Math.max(before, count));
     }
 
     private synchronized void end(Use use) {
         open.remove(use.name());
+        if (!use.inner().isEmpty()) {
+            failed.put(use.name(), use);
+        }
         use.settled().complete(true);
     }
 
