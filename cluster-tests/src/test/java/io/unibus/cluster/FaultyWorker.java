@@ -33,7 +33,7 @@ final class FaultyWorker implements AutoCloseable {
     private static final Duration LIMIT = PeerWorkload.LIMIT;
     private static final String RIGHT_CLOCK = "+0";
 
-    /** How long the fault lasts before the node has one too. */
+    /** The time for which the fault lasts before the node has one too. */
     private static final Duration TWO_TICKS = Duration.ofSeconds(4);
 
     private final Cluster cluster;

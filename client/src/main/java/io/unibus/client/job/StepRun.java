@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,9 +104,11 @@ public final class StepRun {
     }
 
     private synchronized String innerCounts(Use use) {
-        return use.inner().keySet().stream()
-                .map(name -> StepNames.formatCount(name, counts.getOrDefault(name, 0)))
-                .collect(Collectors.joining("\n"));
+        StringJoiner note = new StringJoiner("\n");
+        for (String name : use.inner().keySet()) {
+            note.add(StepNames.formatCount(name, counts.getOrDefault(name, 0)));
+        }
+        return note.toString();
     }
 
     /** Runs code as a part of a running step, so that it never waits for that step. If no such step runs, it just runs the code. */

@@ -147,7 +147,7 @@ final class StaleAnswersIT {
     @Test
     void onlyReplicasThatAreOnlineCountAsBehind() {
         String cluster =
-                "{'leader':'a','replicas':[{'name':'b','lag':4},{'name':'c','offline':true},{'name':'d','current':true}]}";
+                "{'leader':'a','replicas':[{'name':'b','lag':4,'active':5},{'name':'c','offline':true},{'name':'d','current':true,'active':5}]}";
         replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(cluster, 7)));
 
         assertThat(client.status("ANY", LIMIT).behind()).containsExactly(new StreamStatus.Lag("b", 4));
