@@ -92,7 +92,7 @@ public final class StepRun {
         }
     }
 
-    /** A replay skips the inner steps, so it needs their counts to name the later ones. */
+    /** Stores the counts of inner steps first. A replay skips those steps, and needs the counts to name later ones. */
     private CallPart runAndStore(Use use, MessageType type, Callable<byte[]> work) throws Exception {
         byte[] value = inside(use.name(), work);
         String note = innerCounts(use);
@@ -184,7 +184,7 @@ public final class StepRun {
         }
     }
 
-    /** A name that was used inside a step belongs to that step until it ends. */
+    /** Returns whether a name is in use. One that was used inside a step belongs to that step until it ends. */
     private synchronized boolean overlaps(String name, @Nullable Use within) {
         Map<String, Use> others = new HashMap<>(open);
         for (Use outer = within; outer != null; outer = outer.outer()) {
