@@ -83,7 +83,7 @@ public final class HttpListeners implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(listen.host()), listen.port());
         HttpOpenListener http = new HttpOpenListener(buffers, httpOptions);
         ListenerConnections served = new ListenerConnections();
-        http.setRootHandler(served.upgradable(handler));
+        http.setRootHandler(new DateHeader(served.upgradable(handler)));
         ChannelListener<StreamConnection> opened = connection -> {
             InetAddress client =
                     connection.getPeerAddress(InetSocketAddress.class).getAddress();
