@@ -79,7 +79,7 @@ public record Route(String method, String path, String operation, Body body, Lis
             get(
                     ROOM + "/work/{service}",
                     "work",
-                    OFFER + " rate_starts rate_period_ms drop_old_results confirms_start confirms_end takes_files"),
+                    OFFER + " drop_old_results confirms_start rate_starts rate_period_ms confirms_end takes_files"),
             get(ROOM + "/files", "files.list", "all"),
             post(ROOM + "/files/{name}", "files.put", Body.CONTENT, "keep_ms"),
             get(ROOM + "/files/{name}", "files.get", "timeout_ms"),
