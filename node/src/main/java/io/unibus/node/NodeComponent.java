@@ -41,6 +41,7 @@ import javax.inject.Singleton;
             ClusterModule.class,
             ControlModule.class,
             BackupModule.class,
+            DamageModule.class,
             HttpModule.class
         })
 interface NodeComponent {
