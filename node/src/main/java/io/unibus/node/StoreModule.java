@@ -13,6 +13,7 @@ import io.unibus.store.Store;
 import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.jetstream.JetStreamStoreOptions;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.file.FileCluster;
 import io.unibus.streams.file.FileIndex;
 import io.unibus.streams.file.FileStreams;
@@ -60,6 +61,7 @@ final class StoreModule {
             @Named(BusModule.HISTORY) ConnectionSource account,
             Optional<ClusterKeeper> cluster,
             FileIndex files,
+            StreamDamage damage,
             NodeBus bus,
             @Named(DISK_SHARE) long diskShare,
             KeeperServices keepers,
@@ -82,6 +84,7 @@ final class StoreModule {
                         () -> cluster.map(ClusterKeeper::recordGate)
                                 .orElseGet(() -> RecordGate.standalone(RecordKind.KNOWN)),
                         () -> diskShare - files.usage().bytes()),
+                damage,
                 config.opTimeout(),
                 keepers,
                 nanoTime,

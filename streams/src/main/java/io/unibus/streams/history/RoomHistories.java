@@ -8,6 +8,7 @@ import io.unibus.store.Outcome;
 import io.unibus.store.RoomPayer;
 import io.unibus.store.RoomState;
 import io.unibus.store.Store;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.queue.QueueAccess;
 import io.unibus.streams.history.queue.RoomQueues;
 import io.unibus.streams.history.shared.SharedBus;
@@ -58,6 +59,7 @@ public final class RoomHistories implements AutoCloseable {
             HistoryStreams streams,
             SharedBus bus,
             HistorySettings settings,
+            StreamDamage damage,
             Duration opTimeout,
             KeeperServices keepers,
             LongSupplier nanoTime,
@@ -83,7 +85,7 @@ public final class RoomHistories implements AutoCloseable {
         this.keeper = new HistoryKeeper(
                 store, streams, settings::subjects, settings.replicas(), settings.leads(), shared::activate, keepers);
         this.reader = new HistoryReader(streams, nanoTime, opTimeout.dividedBy(READING_DIVISOR));
-        this.queues = new RoomQueues(store, streams, settings.leads(), opTimeout, keepers, nanoTime, clock);
+        this.queues = new RoomQueues(store, streams, damage, settings.leads(), opTimeout, keepers, nanoTime, clock);
         this.opTimeout = opTimeout;
     }
 
@@ -92,12 +94,13 @@ public final class RoomHistories implements AutoCloseable {
             SharedBus bus,
             Store store,
             HistorySettings settings,
+            StreamDamage damage,
             Duration opTimeout,
             KeeperServices keepers,
             LongSupplier nanoTime,
             NodeClock clock) {
         HistoryStreams streams = new JetStreamHistory(bus.account(), settings::subjects, nanoTime);
-        return new RoomHistories(store, streams, bus, settings, opTimeout, keepers, nanoTime, clock);
+        return new RoomHistories(store, streams, bus, settings, damage, opTimeout, keepers, nanoTime, clock);
     }
 
     /** Begins to maintain the streams, and to store the messages of shared rooms. */

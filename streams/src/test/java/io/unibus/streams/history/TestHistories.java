@@ -3,6 +3,7 @@ package io.unibus.streams.history;
 import io.unibus.bootstrap.health.RecordGate;
 import io.unibus.bootstrap.health.RecordKind;
 import io.unibus.store.Store;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.shared.SharedBus;
 import io.unibus.streams.history.shared.SharedSubjects;
 import io.unibus.streams.keeper.KeeperServices;
@@ -37,6 +38,7 @@ public final class TestHistories {
                         () -> true,
                         () -> RecordGate.standalone(RecordKind.KNOWN),
                         () -> 1L << 40),
+                StreamDamage.NONE,
                 Duration.ofSeconds(2),
                 new KeeperServices(KeeperServices.DEFAULT_PERIOD, System::nanoTime),
                 System::nanoTime,

@@ -4,6 +4,7 @@ import io.unibus.protocol.Room;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.Store;
 import io.unibus.store.kv.Deadline;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.stream.HistoryReader;
 import io.unibus.streams.history.stream.HistoryStreams;
 import io.unibus.streams.history.stream.QueueStream;
@@ -30,6 +31,7 @@ public final class RoomQueues implements AutoCloseable {
     public RoomQueues(
             Store store,
             HistoryStreams streams,
+            StreamDamage damage,
             BooleanSupplier leads,
             Duration opTimeout,
             KeeperServices keepers,
