@@ -5,6 +5,7 @@ import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.jetstream.JetStreamStore;
 import io.unibus.store.jetstream.JetStreamStoreOptions;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.kv.Servers;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -114,7 +115,8 @@ final class RoomMemoryBenchmark {
                 REPAIR_INTERVAL,
                 REPAIR_GRACE,
                 System::nanoTime,
-                new SecureRandom());
+                new SecureRandom(),
+                DamagedReplicas.NONE);
         try (JetStreamStore store = JetStreamStore.open(() -> connection, options)) {
             for (int room = 0; room < rooms; room++) {
                 var unused = store.findRoom(id(room)).orElseThrow();

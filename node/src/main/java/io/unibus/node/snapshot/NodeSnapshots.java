@@ -4,6 +4,7 @@ import io.unibus.node.bus.NodeBus;
 import io.unibus.node.config.BackupConfig;
 import io.unibus.node.config.NodeConfig;
 import io.unibus.node.config.StoreKind;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.snapshot.HistoriesAndFiles;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotFile;
@@ -72,7 +73,7 @@ public final class NodeSnapshots {
     private <T> T readRecords(Function<SnapshotSource, T> work) {
         if (config.store() == StoreKind.KV) {
             SqliteLibrary.unpackInto(config.dataDir().resolve("bin")); // the records are sorted in a temporary database
-            return SnapshotStores.readCluster(bus.child().controlConnection(), work);
+            return SnapshotStores.readCluster(bus.child().controlConnection(), DamagedReplicas.NONE, work);
         }
         try (SnapshotSource records = SnapshotStores.ofDatabase(config.dataDir().resolve("unibus.db"))) {
             return work.apply(records);

@@ -6,6 +6,7 @@ import io.unibus.embeddednats.StreamFiles;
 import io.unibus.node.bus.NodeBus;
 import io.unibus.node.host.DataDirectory;
 import io.unibus.node.host.ScratchDirectory;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.snapshot.SnapshotSource;
 import java.io.IOException;
@@ -42,7 +43,7 @@ public final class RescuedBuckets {
                             StandaloneBus.streamsIn(copy, NodeBus.CONTROL).resolve(bucket.stream()));
                 }
                 try (NodeBus bus = StandaloneBus.start(copy, scratch.resolve("cluster.key"))) {
-                    return SnapshotStores.readCluster(bus.child().controlConnection(), work);
+                    return SnapshotStores.readCluster(bus.child().controlConnection(), DamagedReplicas.NONE, work);
                 }
             }
         } catch (IOException e) {

@@ -8,6 +8,7 @@ import io.unibus.client.HostUser;
 import io.unibus.client.SecretFile;
 import io.unibus.node.storage.NodeStore;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.records.Bucket;
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.ProgressListener;
@@ -69,11 +70,12 @@ public final class SnapshotStores {
     /**
      * Applies a function to a snapshot of a cluster's buckets, whichever layout they have.
      *
+     * @param damage the replicas that must not be read
      * @throws FatalException when any bucket is missing
      */
-    public static <T> T readCluster(Connection connection, Function<SnapshotSource, T> work) {
+    public static <T> T readCluster(Connection connection, DamagedReplicas damage, Function<SnapshotSource, T> work) {
         boolean hasLayoutOne = requireBuckets(connection).hasLayoutOne();
-        try (KvSnapshotTarget buckets = ofCluster(connection);
+        try (KvSnapshotTarget buckets = KvSnapshotTarget.open(() -> connection, TIMEOUT, damage);
                 SnapshotSource source = hasLayoutOne ? buckets.sourceOfLayoutOne() : buckets.source()) {
             return work.apply(source);
         }

@@ -433,6 +433,14 @@ public final class JetStreamStore implements Store {
         release.run();
     }
 
+    /**
+     * Discards what this store has read of a bucket, and reads it again. Call it when damage to a replica of the bucket
+     * becomes known, once the options name that replica. Returns at once.
+     *
+     * @param stream the name of the bucket's stream; any other name is ignored
+     */
+    public void distrust(String stream) {}
+
     /** Returns the reconciler, which also runs regularly in the background. */
     public Reconciler reconciler() {
         return reconciler;

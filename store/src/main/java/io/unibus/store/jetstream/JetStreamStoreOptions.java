@@ -1,5 +1,6 @@
 package io.unibus.store.jetstream;
 
+import io.unibus.store.kv.DamagedReplicas;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -16,6 +17,7 @@ import java.util.random.RandomGenerator;
  *     operation takes
  * @param nanoTime a monotonic clock
  * @param random generates the ids of changes, which must be unique across all nodes
+ * @param damage the replicas that must not be read
  */
 public record JetStreamStoreOptions(
         String node,
@@ -24,7 +26,8 @@ public record JetStreamStoreOptions(
         Duration repairInterval,
         Duration repairGrace,
         LongSupplier nanoTime,
-        RandomGenerator random) {
+        RandomGenerator random,
+        DamagedReplicas damage) {
     public JetStreamStoreOptions {
         if (!node.matches("[A-Za-z0-9_-]+")) {
             throw new IllegalArgumentException("a node's name has characters of A-Z a-z 0-9 _ -, not: " + node);
@@ -43,6 +46,13 @@ public record JetStreamStoreOptions(
                 Duration.ofMinutes(1),
                 Duration.ofMinutes(10),
                 System::nanoTime,
-                new SecureRandom());
+                new SecureRandom(),
+                DamagedReplicas.NONE);
+    }
+
+    /** Returns these options for a store that avoids the given replicas. */
+    public JetStreamStoreOptions withDamage(DamagedReplicas known) {
+        return new JetStreamStoreOptions(
+                node, operationTimeout, maxStaleness, repairInterval, repairGrace, nanoTime, random, known);
     }
 }

@@ -13,6 +13,7 @@ import io.unibus.store.kv.BucketReader;
 import io.unibus.store.kv.BucketWriter;
 import io.unibus.store.kv.ConfirmedFollowers;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.kv.EntryListener;
 import io.unibus.store.kv.JetStreamReader;
 import io.unibus.store.kv.JetStreamWriter;
@@ -106,6 +107,11 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
      * @param timeout the time limit of a write, and of waiting for a quorum
      */
     public static KvSnapshotTarget open(ConnectionSource connections, Duration timeout) {
+        return open(connections, timeout, DamagedReplicas.NONE);
+    }
+
+    /** Creates a target whose snapshots read none of the given replicas. */
+    public static KvSnapshotTarget open(ConnectionSource connections, Duration timeout, DamagedReplicas damage) {
         ScheduledThreadPoolExecutor executor =
                 new ScheduledThreadPoolExecutor(1, DaemonThreads.named("unibus-import-timer"));
         LongSupplier nanoTime = System::nanoTime;

@@ -5,6 +5,7 @@ import io.unibus.protocol.RoomId;
 import io.unibus.store.RandomWorkload;
 import io.unibus.store.StoreInvariants;
 import io.unibus.store.kv.BucketWriter;
+import io.unibus.store.kv.DamagedReplicas;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -72,7 +73,8 @@ public final class InMemoryStores implements AutoCloseable {
                 Duration.ofMinutes(1),
                 GRACE,
                 () -> clock.getAsLong() + ahead.get(),
-                new Random(number));
+                new Random(number),
+                DamagedReplicas.NONE);
     }
 
     /** Runs random operations on a store, repairs it, and checks it and a newly opened one. */

@@ -21,6 +21,7 @@ import io.unibus.store.Race;
 import io.unibus.store.Rejection;
 import io.unibus.store.RoomChange;
 import io.unibus.store.RoomState;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.kv.JetStreamReader;
 import io.unibus.store.kv.Servers;
 import io.unibus.store.records.Bucket;
@@ -147,6 +148,7 @@ final class RoomDeletionIT {
                         Duration.ofHours(1),
                         Duration.ZERO,
                         System::nanoTime,
-                        new Random()));
+                        new Random(),
+                        DamagedReplicas.NONE));
     }
 }

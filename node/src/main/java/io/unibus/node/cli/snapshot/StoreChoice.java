@@ -15,6 +15,7 @@ import io.unibus.node.host.DataDirectory;
 import io.unibus.node.snapshot.HistoryAccount;
 import io.unibus.node.snapshot.RecordSupport;
 import io.unibus.node.snapshot.SnapshotStores;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.snapshot.Comparison;
 import io.unibus.store.snapshot.ProgressListener;
 import io.unibus.store.snapshot.SnapshotSource;
@@ -102,7 +103,7 @@ public final class StoreChoice {
             }
         }
         try (ControlAccount account = bus.get()) {
-            return SnapshotStores.readCluster(account.connection(), work);
+            return SnapshotStores.readCluster(account.connection(), DamagedReplicas.NONE, work);
         }
     }
 

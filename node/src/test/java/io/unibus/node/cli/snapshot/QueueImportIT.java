@@ -9,6 +9,7 @@ import io.unibus.node.bus.ControlAccount;
 import io.unibus.node.cli.CommandRun;
 import io.unibus.node.config.NodeOption;
 import io.unibus.node.snapshot.SnapshotStores;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.snapshot.SnapshotSource;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ final class QueueImportIT {
                 assertThat(refused.err()).contains("these nodes do not support: old.");
                 assertThat(refused.exitCode()).isEqualTo(78);
             }
-            assertThat(SnapshotStores.readCluster(bus, SnapshotSource::hasQueues))
+            assertThat(SnapshotStores.readCluster(bus, DamagedReplicas.NONE, SnapshotSource::hasQueues))
                     .isFalse();
         }
     }
