@@ -21,6 +21,13 @@ class PydanticTest(Test):
         result = fake.run_sync(lambda job, got: job.step("a", lambda: [got], type=list[Order])[0], input=Order)
         self.assertEqual((result.json(Order), fake.steps), (order, {"a": [{"due": "2030-01-02", "itemCount": 2}]}))
 
+    def test_union_gives_the_member_that_has_the_keys(self) -> None:
+        class Day(pydantic.BaseModel):
+            due: date
+
+        order = Order(due=date(2030, 1, 2), itemCount=2)
+        self.assertEqual(unibus.json_content(order).json(Day | Order), order)
+
     def test_invalid_input_names_its_field(self) -> None:
         with self.fails("invalid-input", "0.itemCount: "):
             FakeJob('[{"due": "2030-01-02", "itemCount": 0}]').run_sync(lambda job, orders: None, input=list[Order])

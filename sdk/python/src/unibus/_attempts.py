@@ -121,7 +121,7 @@ class IncomingJob(_JobFields):
                 value = await value
             encoded = encode_step(name, value)
             if type is not None:  # a stored value that does not fit would also fail each retry
-                _typed.require_same(value, read(encoded), f"the value of the step {name!r}")
+                _typed.require_same(value, read(encoded), type, f"the value of the step {name!r}")
             if counts := await self._running().run.inner_counts(name):
                 await self._running().store_step(stored_name(key, 0), encode_step(name, counts))
             return read(await self._running().store_step(key, encoded))

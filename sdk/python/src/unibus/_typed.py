@@ -46,8 +46,11 @@ def plain(value: Any) -> object:
     raise TypeError(f"JSON has no {type(value).__name__}")
 
 
-def require_same(value: Any, read: Any, what: str) -> None:
-    """Refuses a model of pydantic that loses a field in JSON, as a `SecretStr` or a `serialization_alias` does."""
+def require_same(value: Any, read: Any, kind: object, what: str) -> None:
+    """Refuses a member of a union that comes back as another, and a model of pydantic that loses a field, as a `SecretStr` does."""
+    if _is_record(value) and type(value) in typing.get_args(kind) and type(value) is not type(read):
+        names = f"{type(value).__name__}, and would come back as {type(read).__name__}"
+        raise InvalidValueError("invalid-value", f"{what} is {names}: tell them apart with a Literal field")
     if type(value) is type(read) and hasattr(value, "model_dump"):
         before, after = value.model_dump(), read.model_dump()
         if isinstance(before, dict) and (lost := [str(name) for name in before if before[name] != after.get(name)]):
@@ -127,14 +130,33 @@ def _construct(value: Any, kind: Any, path: str) -> object:
 def _one_of(value: object, kinds: tuple[Any, ...], path: str) -> object:
     if type(value) in kinds:
         return value
-    problems = []
+    problems, fits, given = [], [], _paths(value)
     for kind in kinds:
         try:
-            return _convert(value, kind, path)
+            read = _convert(value, kind, path)
         except _MismatchError as error:
             if kind is not types.NoneType:
                 problems.append(("", str(error)))
-    raise _MismatchError(*problems)
+            continue
+        kept = _paths(read)
+        if kept == given:
+            return read
+        fits.append((len(given - kept), len(kept - given), read))
+    if not fits:
+        raise _MismatchError(*problems)
+    return min(fits, key=lambda fit: fit[:2])[2]  # the member that drops the fewest keys, and then adds the fewest
+
+
+def _paths(value: object, path: str = "") -> set[str]:
+    """Returns the paths of all keys and items that a value has in JSON."""
+    if _is_record(value):
+        value = plain(value)
+    items = value.items() if isinstance(value, dict) else enumerate(value) if isinstance(value, list | tuple) else ()
+    return {each for key, item in items for each in (f"{path}.{key}", *_paths(item, f"{path}.{key}"))}
+
+
+def _is_record(value: object) -> bool:
+    return dataclasses.is_dataclass(value) or hasattr(value, "__pydantic_serializer__")
 
 
 def _model(value: object, kind: Any, path: str) -> object:
