@@ -7,8 +7,15 @@ import { isObject } from './wire.js';
 /** Returns what a handler has returned or yielded, as JSON unless it is a body. */
 export function replyOf(value: unknown): Body {
   if (typeof value === 'string' || value instanceof Uint8Array) return value;
-  const isBody = isObject(value) && typeof value.type === 'string' && (value.data instanceof Uint8Array || typeof value.text === 'string');
-  return isBody ? (value as Body) : { type: JSON_TYPE, text: storable('The handler', value, true) };
+  return isBody(value) ? value : { type: JSON_TYPE, text: storable('The handler', value, true) };
+}
+
+/** Further keys make an object a JSON value, unless it has bytes, as all received content does, or names a media type. */
+function isBody(value: unknown): value is Body {
+  if (!isObject(value) || typeof value.type !== 'string') return false;
+  if (value.data instanceof Uint8Array) return true;
+  const hasNoMore = Object.keys(value).every((key) => key === 'type' || key === 'text' || value[key] === undefined);
+  return typeof value.text === 'string' && (hasNoMore || value.type.includes('/'));
 }
 
 export function resultOf(value: unknown): JobBody | undefined {

@@ -30,6 +30,20 @@ test('what is no JSON is refused, and the fakes read JSON', async () => {
   assert.equal(await new FakeCall(['1', Uint8Array.of(50)]).json(), 12);
 });
 
+test('a returned object keeps the keys that no body has', async () => {
+  const answer = { type: 'answer', text: 'hi', score: 3 };
+  assert.deepEqual((await new FakeJob('').run(() => answer)).json(), answer);
+  assert.deepEqual((await new FakeCall().run(() => answer)).json(), answer);
+  for (const body of [
+    { type: 'answer', text: 'hi' },
+    { type: 'text/html', text: 'hi', score: 3 },
+    { type: 'answer', text: 'hi', data: Uint8Array.of(104, 105), attempt: 1 },
+  ]) {
+    const { type, text } = await new FakeJob('').run(() => body);
+    assert.deepEqual([type, text], [body.type, 'hi']);
+  }
+});
+
 test('content and handlers that know nothing of JSON still fit', async () => {
   const content: Content = { type: 'text/plain', text: '1', data: Uint8Array.of(49) };
   const handler: CallHandler = () => content;
