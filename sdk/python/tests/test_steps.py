@@ -1,6 +1,7 @@
 import asyncio
 import concurrent.futures
 import contextlib
+import contextvars
 import functools
 import threading
 import time
@@ -25,6 +26,22 @@ class Line:
 class Order:
     due: date | None
     lines: list[Line] = field(default_factory=list)
+
+
+@dataclass
+class Paid:
+    id: int
+
+
+@dataclass
+class Refunded:
+    id: int
+
+
+@dataclass
+class Declined:
+    id: int
+    reason: str = ""
 
 
 def slow() -> object:
@@ -122,8 +139,38 @@ class StepsTest(Test):
         with concurrent.futures.ThreadPoolExecutor() as pool, self.assertLogs("unibus"):
             self.assertEqual((fake.run_sync(handler, input=Line).text, list(fake.steps)), ("1", ["pay", "pay ↻2"]))
 
+    def test_repeated_step_gets_no_earlier_value_through_another_thread(self) -> None:
+        def handler(job: sync.IncomingJob, inherits: bool) -> None:
+            def order() -> object:
+                send = functools.partial(job.step, "send", lambda: sent.append("mail"))
+                return (pool.submit(contextvars.copy_context().run, send) if inherits else pool.submit(send)).result()
+
+            for _ in range(2):
+                job.step("order", order)
+                job.sleep("nap", 1)
+
+        sent: list[str] = []
+        with concurrent.futures.ThreadPoolExecutor() as pool, patch("unibus._steps._log_once"):
+            FakeJob("true").run_sync(handler, input=bool)
+            self.assertEqual(len(sent), 2)
+            with self.fails("step-overlap", "'send' runs on another thread"):
+                FakeJob("false").run_sync(handler, input=bool)
+
 
 class ValuesTest(Test):
+    def test_union_gives_the_member_that_has_the_keys(self) -> None:
+        for value, kind in [
+            (Declined(1, "expired"), Paid | Declined),
+            (Paid(1), Declined | Paid),
+            ([Declined(1, "expired")], list[Paid] | list[Declined]),
+        ]:
+            self.assertEqual(unibus.json_content(value).json(kind), value)
+        self.assertEqual(unibus.json_content({"id": 1, "reason": "", "new": 2}).json(Paid | Declined), Declined(1))
+
+    def test_step_that_would_come_back_as_another_member_is_refused(self) -> None:
+        with self.fails("invalid-value", "would come back as Paid"):
+            FakeJob("").run_sync(lambda job: job.step("a", lambda: Refunded(1), type=Paid | Refunded))
+
     def test_dataclass_comes_back_the_same(self) -> None:
         order = Order(date(2030, 1, 2), [Line(3, "l")])
         self.assertEqual(FakeCall(unibus.json_content(order)).run_sync(lambda call, got: [got], input=Order).json(list[Order]), [order])

@@ -15,10 +15,10 @@ from typing import Any, TypeVar, overload
 
 from .. import _attempts, _services, _typed, _wire
 from .._chunks import Chunks
-from .._errors import UnibusError
+from .._errors import PermanentError, UnibusError
 from .._exchange import Home
 from .._hooks import NO_SCOPE, Scope, ScopedHandler
-from .._steps import StepBody, StepRun
+from .._steps import StepBody, StepRun, StepUse, stored_name
 from .._values import Content, Instance, JobPayload, Payload
 from ._twins import _LoopBound, _Twinned, blocking, run_here
 from ._waits import Cancellation, CancelledError, this_thread
@@ -83,21 +83,43 @@ class IncomingCall(_HandlerBound[_services.IncomingCall], _Cancellable):
 
 
 class _BlockingSteps(_HandlerBound[StepRun]):
+    def __init__(self, twin: StepRun, cancellation: Cancellation, find: Callable[[str], Awaitable[Content | None]]) -> None:
+        super().__init__(twin, cancellation)
+        self._find = find
+        self._repeated: StepUse | None = None
+        """The innermost step of the handler's own thread that is not the first of its name."""
+
     @property
     def asleep(self) -> bool:
         return self._twin.asleep
 
     async def step(self, name: str, body: StepBody) -> object:
         use = self._run(lambda: self._twin.begin(name))
-        succeeded = False
+        succeeded, repeated = False, self._repeated
+        is_repeated = this_thread.handler is self._cancellation and use.stored != stored_name(name, 1)
         try:
+            if is_repeated:
+                self._repeated = use
+            elif repeated and not use.outer:
+                await self._require_new(use, repeated)
             with use.enclosing():
                 value = await body(use.stored)
             succeeded = True
             return value
         finally:
+            if is_repeated:
+                self._repeated = repeated
             with contextlib.suppress(RuntimeError):  # the loop is closed
                 self._home.loop.call_soon_threadsafe(self._twin.end, use, succeeded)
+
+    async def _require_new(self, use: StepUse, repeated: StepUse) -> None:
+        """A step of another thread may be inside the repeated one, and inside its earlier uses, which a replay has skipped uncounted."""
+        if await self._find(repeated.stored) is None and await self._find(use.stored) is not None:
+            raise PermanentError(
+                "step-overlap",
+                f"the step {use.name!r} runs on another thread during the repeated step {repeated.name!r}, "
+                "so its stored value may be that of an earlier use: give each use of both its own name",
+            )
 
     async def sleep(self, name: str, duration: float) -> None:
         self._run(lambda: self._twin.sleep(name, duration))
@@ -113,7 +135,7 @@ class _BlockingAttempt(_HandlerBound[_attempts.Attempt]):
     def __init__(self, twin: _attempts.Attempt, cancellation: Cancellation) -> None:
         super().__init__(twin, cancellation)
         assert isinstance(twin.run, StepRun)
-        self.run = _BlockingSteps(twin.run, cancellation)
+        self.run = _BlockingSteps(twin.run, cancellation, self.find_step)
 
     def cancellation(self) -> str | None:
         if code := self._twin.cancellation():
