@@ -177,14 +177,15 @@ public final class JetStreamStore implements Store {
                 views,
                 options.nanoTime(),
                 new QuorumReadBarrier.Limits(timeout, options.maxStaleness()),
-                options.node());
+                options.node(),
+                options.damage());
         Map<Bucket, ReadBarrier> byBucket = new EnumMap<>(Bucket.class);
         for (Bucket bucket : Bucket.values()) {
             byBucket.put(bucket, barriers.of(bucket));
         }
         BucketClient buckets = new BucketClient(
                 new JetStreamWriter(connections, barriers.timer(), options.nanoTime(), timeout, onAcknowledged),
-                new JetStreamReader(connections, options.nanoTime(), timeout),
+                new JetStreamReader(connections, options.nanoTime(), timeout, options.damage()),
                 byBucket,
                 timeout.plusSeconds(1),
                 options.nanoTime());
@@ -297,7 +298,12 @@ public final class JetStreamStore implements Store {
     public Outcome<RoomState> createRoom(NewRoom room) {
         requireOpen();
         requireMemory();
-        return creation.create(room, deadline());
+        Deadline deadline = deadline();
+        if (!options.damage().serversOf(Bucket.ROOMS.stream()).isEmpty()) {
+            // A damaged leader takes an id or subject that it has lost for free, so only a whole view can refuse it.
+            buckets.confirmNow(ROOMS, deadline);
+        }
+        return creation.create(room, deadline);
     }
 
     @Override
@@ -439,7 +445,13 @@ public final class JetStreamStore implements Store {
      *
      * @param stream the name of the bucket's stream; any other name is ignored
      */
-    public void distrust(String stream) {}
+    public void distrust(String stream) {
+        for (Bucket bucket : Bucket.values()) {
+            if (bucket.stream().equals(stream)) {
+                buckets.barrier(bucket).discardView();
+            }
+        }
+    }
 
     /** Returns the reconciler, which also runs regularly in the background. */
     public Reconciler reconciler() {

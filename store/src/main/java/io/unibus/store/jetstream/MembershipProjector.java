@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -172,12 +173,12 @@ final class MembershipProjector {
         if (!always && entries.stream().allMatch(entry -> isCorrect(found.get(entry), view.member(entry.key())))) {
             return List.of(); // a stale view does no harm: what it applies later is checked by the next repair
         }
-        buckets.confirmNow(Set.of(Bucket.ROOMS), buckets.deadline());
+        Map<ProjectedEntry, Optional<Member>> members = confirmedMembers(entries);
         Map<ProjectedEntry, Optional<Member>> decided = new LinkedHashMap<>();
         Map<ProjectedEntry, BatchPut> puts = new LinkedHashMap<>();
         for (ProjectedEntry projected : entries) {
             BucketEntry entry = found.get(projected);
-            Optional<Member> member = view.member(projected.key());
+            Optional<Member> member = Objects.requireNonNull(members.get(projected));
             if (always || !isCorrect(entry, member)) {
                 decided.put(projected, member);
                 puts.put(projected, put(projected, member, entry == null ? 0 : entry.revision()));
@@ -200,6 +201,17 @@ final class MembershipProjector {
         });
         written.addAndGet(decided.size());
         return again;
+    }
+
+    private Map<ProjectedEntry, Optional<Member>> confirmedMembers(List<ProjectedEntry> entries) {
+        return buckets.rooms()
+                .readLinearizable(
+                        () -> {
+                            Map<ProjectedEntry, Optional<Member>> members = new HashMap<>();
+                            entries.forEach(entry -> members.put(entry, view.member(entry.key())));
+                            return members;
+                        },
+                        buckets.deadline());
     }
 
     /** Reads entries from any replica. Those that were never written are left out. */

@@ -79,6 +79,9 @@ final class OrphanKeySweeper {
      */
     private record Suspect(KeySet set, long revision) {}
 
+    /** What the view has under the key of a room: the revision of a delete marker, or a record. */
+    private record Basis(long marker, Optional<RoomRecord> room) {}
+
     private enum KeySetState {
         IN_USE,
         /** No record refers to it, and none ever will. */
@@ -204,7 +207,10 @@ final class OrphanKeySweeper {
         }
         int future = set.epoch().compareTo(room.get().epoch());
         if (future < 0) {
-            return refersTo(pastKeySets(set), set) ? KeySetState.IN_USE : KeySetState.ORPHANED;
+            Optional<KeySets> past = pastKeySets(set);
+            // An encrypted room has a record of each past epoch. A leader that lacks it may be damaged.
+            boolean mayBeLost = past.isEmpty() && room.get().keySets().isPresent();
+            return mayBeLost || refersTo(past, set) ? KeySetState.IN_USE : KeySetState.ORPHANED;
         }
         return future == 0 && refersTo(room.get().keySets(), set) ? KeySetState.IN_USE : KeySetState.PENDING;
     }
@@ -230,13 +236,17 @@ final class OrphanKeySweeper {
      */
     private boolean isOrphaned(KeySet set) {
         // Read both before the state is derived, so that the compare-and-set below fails after any later write.
-        long marker = view.markerRevision(set.room());
-        Optional<RoomRecord> room = view.record(set.room());
+        Basis basis = buckets.readBoundedStale(
+                Set.of(Bucket.ROOMS),
+                () -> new Basis(view.markerRevision(set.room()), view.record(set.room())),
+                buckets.deadline());
+        Optional<RoomRecord> room = basis.room();
         KeySetState stateOf = stateOf(set, room);
         if (stateOf != KeySetState.PENDING) {
             return stateOf == KeySetState.ORPHANED;
         }
-        OptionalLong touched = room.isPresent() ? commits.touch(room.get()) : creation.putMarker(set.room(), marker);
+        OptionalLong touched =
+                room.isPresent() ? commits.touch(room.get()) : creation.putMarker(set.room(), basis.marker());
         touched.ifPresent(revision -> buckets.rooms().awaitVisible(revision));
         return touched.isPresent();
     }

@@ -43,6 +43,8 @@
  *       to the room, and the buckets of members and of rooms by member only copy it.
  *   <li>After its bucket was replaced by another, a view answers no more reads.
  *   <li>A view applies the sequences of its bucket in order and without gaps, or answers no reads.
+ *   <li>No entry is read from a replica that is known to be damaged. A view can be discarded at any moment, so whatever
+ *       removes an entry reads the view under a confirmation that is still current afterwards.
  * </ul>
  */
 @NullMarked

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 interface AppliedPosition {
     /**
      * Completes with the present version of the view as soon as no repair is under way. Fails when the follower is
-     * closed, and with {@link io.unibus.store.errors.StoreUnusableException} when the bucket was replaced.
+     * closed, and with {@link io.unibus.store.errors.StoreUnusableException} when the bucket was replaced. Fails with
+     * {@link DamagedBucketException} when damage stops an attempt to repair the view; a later one may succeed.
      */
     CompletableFuture<ViewVersion> awaitConsistent();
 
@@ -28,7 +29,7 @@ interface AppliedPosition {
     /** Fetches the missing entries up to an acknowledged revision that was not republished to this process. */
     void fetch(long revision);
 
-    /** Discards the view and reads the bucket from its beginning, since its revisions went back. */
+    /** Discards the view and reads the bucket from its beginning, since its revisions went back or a replica is damaged. */
     void rebuild();
 
     /**

@@ -77,7 +77,7 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
 
     /** True when the stream may have been replaced since the current repair inspected it. */
     private boolean streamInDoubt;
-    /** True when the next repair must discard the view, since the revisions of the bucket went back. */
+    /** True when the next repair must discard the view; see {@link #rebuild}. */
     private boolean rebuildRequested;
 
     private boolean closed;
@@ -383,7 +383,23 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
         } catch (StoreUnusableException e) {
             fail(e);
             return false;
+        } catch (DamagedBucketException e) {
+            failWaiting(e);
+            throw e;
         }
+    }
+
+    /** Tells those who wait for this repair why it does not end now. */
+    private void failWaiting(DamagedBucketException why) {
+        CompletableFuture<Void> waiting;
+        lock.lock();
+        try {
+            waiting = repaired;
+            repaired = new CompletableFuture<>();
+        } finally {
+            lock.unlock();
+        }
+        waiting.completeExceptionally(why);
     }
 
     private boolean repairView() {
@@ -464,15 +480,15 @@ public final class BucketFollower implements AppliedPosition, AutoCloseable {
             streamInDoubt = false;
             if (rebuildRequested || !status.created().equals(created)) {
                 if (created != null) {
-                    log.warn("the revisions of {} went back; its view is rebuilt", bucket);
+                    log.warn("the revisions of {} went back, or a replica is damaged; its view is rebuilt", bucket);
                 }
                 reset(status, abandoned);
             }
         } finally {
             lock.unlock();
         }
-        abandoned.forEach(future -> future.completeExceptionally(new StoreUnavailableException(
-                "the revisions of " + bucket.bucketName() + " went back; try again", null)));
+        abandoned.forEach(future -> future.completeExceptionally(
+                new StoreUnavailableException("the view of " + bucket.bucketName() + " is rebuilt; try again", null)));
     }
 
     private void reset(StreamInspection.StreamStatus status, List<CompletableFuture<Void>> abandoned) {

@@ -26,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -34,12 +35,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads buckets with requests of the JetStream API. Each read makes several attempts within the operation timeout,
  * since an attempt may reach a server that has just died. Thread-safe; blocks.
+ *
+ * <p>Any replica answers a direct get, and a damaged one leaves out what it has lost. So while a replica of a bucket is
+ * known to be damaged, all entries come from the leader, and only from one that is not damaged itself.
  */
 public final class JetStreamReader implements BucketReader, StreamInspection {
     private static final int ATTEMPTS = 4;
     private static final long LONGEST_PAUSE_MILLIS = 20;
     private static final int PAGE_BYTES = 4 << 20;
     private static final Duration LONGEST_PAGE = Duration.ofSeconds(30);
+    /** The most requests for a page that wait at the leader at a time. Its queue serves the whole JetStream API. */
+    private static final int MAX_LEADER_REQUESTS = 64;
+
     private static final int END_OF_BATCH = 204;
     private static final int NOT_FOUND = 404;
 
@@ -47,8 +54,11 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     private final RequestSender sender;
     private final LongSupplier nanoTime;
     private final Duration timeout;
+    private final DamagedReplicas damage;
 
-    public JetStreamReader(ConnectionSource connections, LongSupplier nanoTime, Duration timeout) {
+    public JetStreamReader(
+            ConnectionSource connections, LongSupplier nanoTime, Duration timeout, DamagedReplicas damage) {
+        this.damage = damage;
         this.connections = connections;
         this.sender = new RequestSender(connections);
         this.nanoTime = nanoTime;
@@ -73,7 +83,10 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     @Override
     public Optional<BucketEntry> readReplica(KvBucket bucket, String key) {
-        return repeat(bucket, limit -> decodeDirect(bucket, await(requestReplica(bucket, key, limit))));
+        return read(
+                bucket,
+                () -> repeat(bucket, limit -> decodeDirect(bucket, await(requestReplica(bucket, key, limit)))),
+                limit -> entryOfLeader(bucket, key, limit));
     }
 
     @Override
@@ -82,6 +95,10 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
             return Map.of();
         }
         requireAtMostMaximum(keys);
+        return read(bucket, () -> readTogether(bucket, keys), limit -> entriesOfLeader(bucket, keys, limit));
+    }
+
+    private Map<String, BucketEntry> readTogether(KvBucket bucket, Collection<String> keys) {
         String subjects = keys.stream().map(bucket::subject).collect(Collectors.joining("\",\"", "[\"", "\"]"));
         String request = "{\"multi_last\":" + subjects + ",\"batch\":" + keys.size() + "}";
         Page page = repeat(bucket, limit -> {
@@ -102,6 +119,10 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     @Override
     public Map<String, BucketEntry> readEach(KvBucket bucket, Collection<String> keys) {
         requireAtMostMaximum(keys);
+        return read(bucket, () -> readSingly(bucket, keys), limit -> entriesOfLeader(bucket, keys, limit));
+    }
+
+    private Map<String, BucketEntry> readSingly(KvBucket bucket, Collection<String> keys) {
         Map<String, BucketEntry> found = new HashMap<>();
         Set<String> open = new LinkedHashSet<>(keys);
         boolean unused = repeat(bucket, limit -> {
@@ -114,22 +135,32 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
             open.removeAll(found.keySet());
             return Attempt.of(true);
         });
-        return repeat(bucket, limit -> {
-            Map<String, Attempt<Optional<BucketEntry>>> answers = requestEach(
-                    open, key -> requestLeader(bucket, key, limit), outcome -> decodeLeader(bucket, outcome));
-            answers.forEach((key, outcome) -> {
-                Optional<BucketEntry> entry = outcome.value();
-                if (entry != null) {
-                    open.remove(key);
-                    entry.ifPresent(it -> found.put(key, it));
-                }
-            });
-            return open.isEmpty()
-                    ? Attempt.of(found)
-                    : Attempt.failed(
-                            Objects.requireNonNull(answers.get(open.iterator().next()))
-                                    .problem());
+        return repeat(bucket, limit -> askLeader(bucket, open, found, limit));
+    }
+
+    private Attempt<Map<String, BucketEntry>> entriesOfLeader(KvBucket bucket, Collection<String> keys, Duration limit)
+            throws InterruptedException {
+        return askLeader(bucket, new LinkedHashSet<>(keys), new HashMap<>(), limit);
+    }
+
+    /** Asks the leader for the open keys. Removes those that it answers, and adds their entries to the found ones. */
+    private Attempt<Map<String, BucketEntry>> askLeader(
+            KvBucket bucket, Set<String> open, Map<String, BucketEntry> found, Duration limit)
+            throws InterruptedException {
+        Map<String, Attempt<Optional<BucketEntry>>> answers =
+                requestEach(open, key -> requestLeader(bucket, key, limit), outcome -> decodeLeader(bucket, outcome));
+        answers.forEach((key, outcome) -> {
+            Optional<BucketEntry> entry = outcome.value();
+            if (entry != null) {
+                open.remove(key);
+                entry.ifPresent(it -> found.put(key, it));
+            }
         });
+        return open.isEmpty()
+                ? Attempt.of(found)
+                : Attempt.failed(
+                        Objects.requireNonNull(answers.get(open.iterator().next()))
+                                .problem());
     }
 
     /** Sends a request for each key before it waits for the first answer. */
@@ -149,7 +180,13 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     @Override
     public Optional<BucketEntry> readLeader(KvBucket bucket, String key) {
-        return repeat(bucket, limit -> decodeLeader(bucket, await(requestLeader(bucket, key, limit))));
+        Attempted<Optional<BucketEntry>> attempt = limit -> entryOfLeader(bucket, key, limit);
+        return read(bucket, () -> repeat(bucket, attempt), attempt);
+    }
+
+    private Attempt<Optional<BucketEntry>> entryOfLeader(KvBucket bucket, String key, Duration limit)
+            throws InterruptedException {
+        return decodeLeader(bucket, await(requestLeader(bucket, key, limit)));
     }
 
     private CompletableFuture<RequestOutcome> requestReplica(KvBucket bucket, String key, Duration limit) {
@@ -209,9 +246,13 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
 
     @Override
     public Optional<BucketEntry> firstAfter(KvBucket bucket, Instant time) {
-        String request = "{\"start_time\":\"" + time.plusNanos(1) + "\",\"batch\":1}";
-        return repeat(bucket, attempt -> batch(bucket, request, attempt, attempt)).entries().stream()
-                .findFirst();
+        String start = "{\"start_time\":\"" + time.plusNanos(1) + "\",";
+        return read(
+                bucket,
+                () -> repeat(bucket, limit -> batch(bucket, start + "\"batch\":1}", limit, limit)).entries().stream()
+                        .findFirst(),
+                limit -> decodeLeader(
+                        bucket, await(requestApi("STREAM.MSG.GET", bucket, start + "\"next_by_subj\":\">\"}", limit))));
     }
 
     @Override
@@ -219,32 +260,79 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
         // Without a subject filter: with one, the server reads the blocks of the stream to count the remaining entries.
         String request =
                 "{\"seq\":" + Math.max(1, fromSequence) + ",\"batch\":" + limit + ",\"max_bytes\":" + PAGE_BYTES + "}";
-        return repeat(bucket, attempt -> batch(bucket, request, timeout.dividedBy(2), LONGEST_PAGE));
+        return read(
+                bucket,
+                () -> repeat(bucket, attempt -> batch(bucket, request, timeout.dividedBy(2), LONGEST_PAGE)),
+                attempt -> pageOfLeader(bucket, Math.max(1, fromSequence), limit, attempt));
     }
 
     @Override
     public Page readRevisions(KvBucket bucket, long fromSequence, int revisions) {
         long first = Math.max(1, fromSequence);
-        return repeat(bucket, limit -> {
-            List<CompletableFuture<RequestOutcome>> asked = LongStream.range(first, first + revisions)
-                    .mapToObj(revision -> requestNext(bucket, revision, limit))
-                    .toList();
-            return chain(bucket, first, asked);
-        });
+        return read(
+                bucket,
+                () -> repeat(
+                        bucket,
+                        limit -> chain(
+                                first,
+                                revisions,
+                                request -> sender.send(
+                                        "$JS.API.DIRECT.GET." + bucket.stream(),
+                                        request.getBytes(StandardCharsets.UTF_8),
+                                        limit),
+                                outcome -> decodeDirect(bucket, outcome))),
+                limit -> pageOfLeader(bucket, first, revisions, limit));
     }
 
-    private CompletableFuture<RequestOutcome> requestNext(KvBucket bucket, long revision, Duration limit) {
-        String request = "{\"seq\":" + revision + ",\"next_by_subj\":\">\"}";
-        return sender.send("$JS.API.DIRECT.GET." + bucket.stream(), request.getBytes(StandardCharsets.UTF_8), limit);
-    }
-
-    /** Joins the answers for consecutive revisions: after an entry, it takes the answer for the revision that follows it. */
-    private static Attempt<Page> chain(KvBucket bucket, long first, List<CompletableFuture<RequestOutcome>> asked)
+    /** Reads a page from the leader, which sends no batches. The page ends early when its time or its bytes are used up. */
+    private Attempt<Page> pageOfLeader(KvBucket bucket, long first, int size, Duration limit)
             throws InterruptedException {
+        Deadline deadline = Deadline.in(limit, nanoTime);
+        List<BucketEntry> entries = new ArrayList<>();
+        long next = first;
+        long bytes = 0;
+        int requests = 2;
+        do {
+            Attempt<Page> attempt = chain(
+                    next,
+                    Math.min(requests, size - entries.size()),
+                    request -> requestApi("STREAM.MSG.GET", bucket, request, limit),
+                    outcome -> decodeLeader(bucket, outcome));
+            Page part = attempt.value();
+            if (part == null) {
+                return attempt;
+            }
+            entries.addAll(part.entries());
+            if (part.remaining() == 0) {
+                return Attempt.of(new Page(entries, 0));
+            }
+            next = entries.get(entries.size() - 1).revision() + 1;
+            bytes += part.entries().stream()
+                    .mapToLong(entry -> entry.value().length)
+                    .sum();
+            // Where most revisions were overwritten, further requests would only return the same entry.
+            requests = Math.min(MAX_LEADER_REQUESTS, 2 * part.entries().size());
+        } while (entries.size() < size && bytes < PAGE_BYTES && !deadline.hasPassed());
+        return Attempt.of(new Page(entries, 1));
+    }
+
+    /**
+     * Asks for the next entry from each of several consecutive revisions at once, and joins the answers: after an entry, it
+     * takes the answer for the revision that follows it.
+     */
+    private static Attempt<Page> chain(
+            long first,
+            int revisions,
+            Function<String, CompletableFuture<RequestOutcome>> request,
+            Function<RequestOutcome, Attempt<Optional<BucketEntry>>> reader)
+            throws InterruptedException {
+        List<CompletableFuture<RequestOutcome>> asked = LongStream.range(first, first + revisions)
+                .mapToObj(revision -> request.apply("{\"seq\":" + revision + ",\"next_by_subj\":\">\"}"))
+                .toList();
         List<BucketEntry> entries = new ArrayList<>();
         long next = first;
         while (next - first < asked.size()) {
-            Attempt<Optional<BucketEntry>> answer = decodeDirect(bucket, await(asked.get((int) (next - first))));
+            Attempt<Optional<BucketEntry>> answer = reader.apply(await(asked.get((int) (next - first))));
             Optional<BucketEntry> entry = answer.value();
             if (entry == null) {
                 return entries.isEmpty() ? Attempt.failed(answer.problem()) : Attempt.of(new Page(entries, 1));
@@ -343,6 +431,55 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
         Attempt<T> within(Duration limit) throws InterruptedException;
     }
 
+    /** Reads in the usual way, unless a replica is known to be damaged before or after that. */
+    private <T> T read(KvBucket bucket, Supplier<T> usual, Attempted<T> fromLeader) {
+        if (damage.serversOf(bucket.stream()).isEmpty()) {
+            T result = usual.get();
+            if (damage.serversOf(bucket.stream()).isEmpty()) {
+                return result;
+            }
+        }
+        try {
+            return repeat(bucket, limit -> underWholeLeader(bucket, fromLeader, limit));
+        } catch (StoreUnavailableException e) {
+            throw e instanceof DamagedBucketException ? e : DamagedBucketException.unanswered(bucket, e);
+        }
+    }
+
+    private <T> Attempt<T> underWholeLeader(KvBucket bucket, Attempted<T> attempt, Duration limit)
+            throws InterruptedException {
+        Attempt<Lead> before = wholeLead(bucket, limit);
+        if (before.value() == null) {
+            return Attempt.failed(before.problem());
+        }
+        Attempt<T> result = attempt.within(limit);
+        return result.value() == null || before.equals(wholeLead(bucket, limit))
+                ? result
+                : Attempt.failed("its leader changed");
+    }
+
+    /** The time in office of a leader. Its beginning shows whether another server has led between two answers. */
+    private record Lead(String server, String since) {}
+
+    /** @throws DamagedBucketException when a damaged replica leads */
+    private Attempt<Lead> wholeLead(KvBucket bucket, Duration limit) throws InterruptedException {
+        return decodeApi(await(requestApi("STREAM.INFO", bucket, "", limit)), info -> {
+            Optional<ApiError> error = ApiError.in(info);
+            if (error.isPresent()) {
+                return Attempt.failed(error.get().toString());
+            }
+            JsonValue cluster = JsonValueUtils.readObject(info, "cluster");
+            String leader = JsonValueUtils.readString(cluster, "leader", "");
+            if (leader.isEmpty()) {
+                return Attempt.failed("it has no leader");
+            }
+            if (damage.serversOf(bucket.stream()).contains(leader)) {
+                throw DamagedBucketException.ledBy(bucket, leader);
+            }
+            return Attempt.of(new Lead(leader, JsonValueUtils.readString(cluster, "leader_since", "")));
+        });
+    }
+
     private <T> T repeat(KvBucket bucket, Attempted<T> attempt) {
         long deadline = nanoTime.getAsLong() + timeout.toNanos();
         String problem = "no answer in time";
@@ -369,6 +506,8 @@ public final class JetStreamReader implements BucketReader, StreamInspection {
     private static <T> Attempt<T> once(Attempted<T> attempt, Duration limit) throws InterruptedException {
         try {
             return attempt.within(limit);
+        } catch (DamagedBucketException e) {
+            throw e;
         } catch (StoreUnavailableException | IllegalStateException e) {
             // There is no connection, or it is closed; the next attempt may get a new one.
             return Attempt.failed(String.valueOf(e.getMessage()));

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +26,9 @@ public final class QuorumConfirmedFollowers implements ConfirmedFollowers {
     private final Map<KvBucket, BucketFollower> followers = new HashMap<>();
     private final LongSupplier nanoTime;
     private final Duration timeout;
+    private final DamagedReplicas damage;
+    /** The replicas that were known to be damaged before the first read. */
+    private final Map<KvBucket, Set<String>> avoided = new HashMap<>();
 
     /**
      * Begins to follow the buckets.
@@ -35,14 +39,18 @@ public final class QuorumConfirmedFollowers implements ConfirmedFollowers {
             ConnectionSource connections,
             Map<? extends KvBucket, EntryListener> listeners,
             LongSupplier nanoTime,
-            Duration timeout) {
+            Duration timeout,
+            DamagedReplicas damage) {
+        this.damage = damage;
+        listeners.keySet().forEach(bucket -> avoided.put(bucket, Set.copyOf(damage.serversOf(bucket.stream()))));
         this.barriers = QuorumReadBarriers.open(
                 connections,
                 listeners.keySet(),
                 listeners,
                 nanoTime,
                 new QuorumReadBarrier.Limits(timeout, Duration.ZERO),
-                NODE_NAME);
+                NODE_NAME,
+                damage);
         this.nanoTime = nanoTime;
         this.timeout = timeout;
         for (KvBucket bucket : listeners.keySet()) {
@@ -86,7 +94,10 @@ public final class QuorumConfirmedFollowers implements ConfirmedFollowers {
         } catch (TimeoutException e) {
             return false;
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a follower fails only when it is closed", e);
+            if (e.getCause() instanceof DamagedBucketException damaged) {
+                throw damaged;
+            }
+            throw new IllegalStateException("a follower fails only when it is closed or its bucket is damaged", e);
         }
     }
 
@@ -96,6 +107,11 @@ public final class QuorumConfirmedFollowers implements ConfirmedFollowers {
                 .map(bucket -> barriers.of(bucket).linearizable())
                 .toList();
         asked.forEach(ReadBarrier::await);
+        avoided.forEach((bucket, servers) -> {
+            if (!servers.containsAll(damage.serversOf(bucket.stream()))) {
+                throw DamagedBucketException.foundMeanwhile(bucket);
+            }
+        });
     }
 
     @Override

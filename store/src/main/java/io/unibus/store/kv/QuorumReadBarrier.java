@@ -167,6 +167,11 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
         }
     }
 
+    @Override
+    public void discardView() {
+        applied.rebuild();
+    }
+
     public Figures figures() {
         synchronized (lock) {
             return new Figures(puts, confirmed, timesLost, lost);
@@ -229,12 +234,15 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
                         .copy()
                         .orTimeout(limits.operation().plus(GRACE).toNanos(), TimeUnit.NANOSECONDS)
                         .exceptionally(failure -> {
-                            throw new CompletionException(asUnconfirmed(failure));
+                            throw new CompletionException(asStoreException(failure));
                         });
     }
 
-    private QuorumUnconfirmedException asUnconfirmed(Throwable failure) {
+    private StoreException asStoreException(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof DamagedBucketException damaged) {
+            return damaged;
+        }
         return cause instanceof QuorumUnconfirmedException unconfirmed
                 ? unconfirmed
                 : unconfirmed("no answer in time", cause);
@@ -260,24 +268,31 @@ public final class QuorumReadBarrier implements ReadBarrier, AutoCloseable {
                 if (failure == null) {
                     send(attempt, version);
                 } else {
-                    failIfUnusable(failure);
+                    failIfUnreadable(failure);
                     failed(attempt);
                 }
             });
         }
     }
 
-    /** Fails all reads at once if the bucket can never be read again. */
-    private void failIfUnusable(Throwable failure) {
+    /** Fails all waiting reads at once if the bucket can never be read again, or is damaged. */
+    private void failIfUnreadable(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof StoreUnusableException found) {
-            List<Waiter> failing;
             synchronized (lock) {
                 unusable = found;
-                failing = new ArrayList<>(waiters);
-                waiters.clear();
             }
-            fail(failing, String.valueOf(found.getMessage()), found);
+            fail(takeWaiters(), String.valueOf(found.getMessage()), found);
+        } else if (cause instanceof DamagedBucketException damaged) {
+            takeWaiters().forEach(waiter -> waiter.future.completeExceptionally(damaged));
+        }
+    }
+
+    private List<Waiter> takeWaiters() {
+        synchronized (lock) {
+            List<Waiter> taken = new ArrayList<>(waiters);
+            waiters.clear();
+            return taken;
         }
     }
 

@@ -49,7 +49,8 @@ public final class QuorumReadBarriers implements AutoCloseable {
             Map<? extends KvBucket, EntryListener> listeners,
             LongSupplier nanoTime,
             QuorumReadBarrier.Limits limits,
-            String node) {
+            String node,
+            DamagedReplicas damage) {
         ScheduledThreadPoolExecutor executor =
                 new ScheduledThreadPoolExecutor(1, DaemonThreads.named("unibus-store-timer"));
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -57,7 +58,7 @@ public final class QuorumReadBarriers implements AutoCloseable {
         // A writer of their own, so that read barriers never queue behind other writes.
         Duration longest = limits.operation().compareTo(LONGEST_WRITE) < 0 ? limits.operation() : LONGEST_WRITE;
         JetStreamWriter writer = new JetStreamWriter(connections, timer, nanoTime, longest);
-        JetStreamReader reader = new JetStreamReader(connections, nanoTime, limits.operation());
+        JetStreamReader reader = new JetStreamReader(connections, nanoTime, limits.operation(), damage);
         HeapLimit heap = HeapLimit.watch();
         Map<KvBucket, BucketFollower> followers = new HashMap<>();
         Map<KvBucket, QuorumReadBarrier> barriers = new HashMap<>();

@@ -1,6 +1,8 @@
 package io.unibus.store.kv;
 
 import io.unibus.store.errors.QuorumUnconfirmedException;
+import io.unibus.store.errors.StoreException;
+import io.unibus.store.errors.StoreUnavailableException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +22,8 @@ public interface ReadBarrier {
     /**
      * Begins a read with bounded staleness. The future completes when the view has every write that was acknowledged up
      * to the configured maximum staleness before this call. It fails with {@link QuorumUnconfirmedException} when no
-     * quorum confirms that within the operation timeout. Does not block.
+     * quorum confirms that within the operation timeout, and with {@link StoreUnavailableException} while damage keeps
+     * the view from being filled. Does not block.
      */
     CompletableFuture<Confirmation> boundedStale();
 
@@ -35,6 +38,9 @@ public interface ReadBarrier {
      * operation timeout
      */
     void awaitApplied(long revision);
+
+    /** Discards the view, if the bucket has one, and all confirmations of it. Reads wait until it is filled again. */
+    void discardView();
 
     /**
      * Waits until the view has applied a write of this process that a quorum acknowledged, so that later reads in this
@@ -110,7 +116,10 @@ public interface ReadBarrier {
         }
     }
 
-    private static QuorumUnconfirmedException failure(ExecutionException e) {
+    private static StoreException failure(ExecutionException e) {
+        if (e.getCause() instanceof StoreUnavailableException damaged) {
+            return new StoreUnavailableException(damaged.getMessage(), damaged);
+        }
         return e.getCause() instanceof QuorumUnconfirmedException unconfirmed
                 ? new QuorumUnconfirmedException(unconfirmed.getMessage(), unconfirmed)
                 : new QuorumUnconfirmedException("the read barrier failed: " + e.getCause(), e.getCause());

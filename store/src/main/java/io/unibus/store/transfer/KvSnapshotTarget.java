@@ -117,8 +117,8 @@ public final class KvSnapshotTarget implements SnapshotTarget, AutoCloseable {
         LongSupplier nanoTime = System::nanoTime;
         return new KvSnapshotTarget(
                 new JetStreamWriter(connections, TaskTimer.on(executor), nanoTime, timeout),
-                new JetStreamReader(connections, nanoTime, timeout),
-                listeners -> new QuorumConfirmedFollowers(connections, listeners, nanoTime, timeout),
+                new JetStreamReader(connections, nanoTime, timeout, damage),
+                listeners -> new QuorumConfirmedFollowers(connections, listeners, nanoTime, timeout, damage),
                 KvImport.Chunk.DEFAULT,
                 nanoTime,
                 executor::shutdownNow);

@@ -349,6 +349,11 @@ public final class InMemoryBuckets {
         }
 
         @Override
+        public void discardView() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletableFuture<Confirmation> boundedStale() {
             return cutOff.getAsBoolean()
                     ? unconfirmed()

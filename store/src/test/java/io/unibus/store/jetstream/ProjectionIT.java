@@ -27,6 +27,7 @@ import io.unibus.store.RoomState;
 import io.unibus.store.Store;
 import io.unibus.store.StoreFixtures;
 import io.unibus.store.kv.BucketEntry;
+import io.unibus.store.kv.DamagedReplicas;
 import io.unibus.store.kv.JetStreamReader;
 import io.unibus.store.kv.Servers;
 import io.unibus.store.records.Bucket;
@@ -182,7 +183,10 @@ final class ProjectionIT {
     private static SortedMap<String, BucketEntry> records(Bucket bucket) {
         Connection connection = servers.connect(0);
         SortedMap<String, BucketEntry> records = new TreeMap<>();
-        new BucketScanner(new JetStreamReader(() -> connection, System::nanoTime, Duration.ofSeconds(5)), bucket)
+        new BucketScanner(
+                        new JetStreamReader(
+                                () -> connection, System::nanoTime, Duration.ofSeconds(5), DamagedReplicas.NONE),
+                        bucket)
                 .run(entry -> records.put(entry.key(), entry));
         records.values().removeIf(BucketEntry::deleted);
         return records;

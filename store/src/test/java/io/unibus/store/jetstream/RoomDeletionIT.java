@@ -127,7 +127,10 @@ final class RoomDeletionIT {
     private static Set<String> keys(Bucket bucket) {
         Connection connection = servers.connect(2);
         Set<String> keys = new TreeSet<>();
-        new BucketScanner(new JetStreamReader(() -> connection, System::nanoTime, Duration.ofSeconds(5)), bucket)
+        new BucketScanner(
+                        new JetStreamReader(
+                                () -> connection, System::nanoTime, Duration.ofSeconds(5), DamagedReplicas.NONE),
+                        bucket)
                 .run(entry -> {
                     if (!entry.deleted()) {
                         keys.add(entry.key());

@@ -22,6 +22,11 @@ final class ViewRefresherTest {
         int asked;
 
         @Override
+        public void discardView() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletableFuture<Confirmation> boundedStale() {
             throw new AssertionError("an old confirmation shows no gap");
         }

@@ -69,7 +69,7 @@ class BucketFollowerIT {
             closers.add(executor::shutdownNow);
             timer = TaskTimer.on(executor);
             writes = new JetStreamWriter(connections, timer, System::nanoTime, OPERATION);
-            reader = new JetStreamReader(connections, System::nanoTime, OPERATION);
+            reader = new JetStreamReader(connections, System::nanoTime, OPERATION, DamagedReplicas.NONE);
             follower = closers.add(new BucketFollower(
                     BUCKET,
                     new Lossy(new JetStreamRepublishSubscription(connections, BUCKET), isLost),

@@ -26,7 +26,7 @@ class JetStreamReaderTest {
     /** A page that is given up is asked for again, while the busy server still sends the first one. */
     @Test
     void pageIsReadToItsEndHoweverSlowlyItComes() {
-        JetStreamReader reader = new JetStreamReader(this::slowServer, nanos::get, TIMEOUT);
+        JetStreamReader reader = new JetStreamReader(this::slowServer, nanos::get, TIMEOUT, DamagedReplicas.NONE);
         BucketReader.Page page = reader.readPage(BUCKET, 1, 1_000);
         assertThat(page.entries()).extracting(BucketEntry::revision).hasSize(ENTRIES);
     }

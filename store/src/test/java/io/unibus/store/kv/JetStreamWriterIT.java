@@ -57,7 +57,7 @@ class JetStreamWriterIT {
         servers.createBuckets(1);
         connection = servers.connect(0);
         writer = new JetStreamWriter(() -> connection, TaskTimer.on(executor), System::nanoTime, OPERATION);
-        reader = new JetStreamReader(() -> connection, System::nanoTime, OPERATION);
+        reader = new JetStreamReader(() -> connection, System::nanoTime, OPERATION, DamagedReplicas.NONE);
     }
 
     @AfterEach
@@ -423,7 +423,7 @@ class JetStreamWriterIT {
         assertThat(put("a", "1", Precondition.ABSENT)).isPresent();
         assertThat(put("b", "1", Precondition.ABSENT)).isPresent();
         Connection losing = losing(1);
-        JetStreamReader through = new JetStreamReader(() -> losing, System::nanoTime, OPERATION);
+        JetStreamReader through = new JetStreamReader(() -> losing, System::nanoTime, OPERATION, DamagedReplicas.NONE);
         assertThat(through.readEach(BUCKET, List.of("a", "b"))).containsOnlyKeys("a", "b");
     }
 

@@ -50,7 +50,8 @@ class ReadBarrierIT {
                 Map.of(Bucket.ROOMS, recorder),
                 () -> System.nanoTime() + ahead.get(),
                 new QuorumReadBarrier.Limits(OPERATION, staleness),
-                "n0"));
+                "n0",
+                DamagedReplicas.NONE));
     }
 
     private BucketWriter writes(QuorumReadBarriers barriers, Connection connection) {
@@ -158,7 +159,8 @@ class ReadBarrierIT {
                 Map.of(),
                 System::nanoTime,
                 new QuorumReadBarrier.Limits(Duration.ofMinutes(1), Duration.ofSeconds(2)),
-                "n0"));
+                "n0",
+                DamagedReplicas.NONE));
         barriers.of(Bucket.ROOMS).confirmNow();
         servers.pause(0);
         List<CompletableFuture<ReadBarrier.Confirmation>> asked = Arrays.stream(Bucket.values())
