@@ -11,6 +11,11 @@
   <name>unibus store</name>
   <description>Domain rules of rooms and users, the Store interface and its implementations.</description>
 
+  <properties>
+    <!-- Its integration tests mostly wait for elections, and all later modules wait for them. -->
+    <forkCount>3</forkCount>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.unibus</groupId>

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /**
  * Limits how many test classes run at once, over all forks of the modules that Maven builds side by side. A class takes one slot, and a
  * class with the tag {@code alone} takes all. A slot is a lock on one byte of a file, so a fork that dies frees it. The POM turns this
- * extension on for integration tests.
+ * extension on for integration tests. {@code .ci/run} locks the last slot for the unit tests on another JDK.
  */
 public final class MachineSlots implements BeforeAllCallback {
     private static final int SLOTS = 4;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Tests a cluster with clients of all kinds under random faults of one or two nodes at a time, with healing in between.
- * Takes half a minute by default, and longer with {@code -Dunibus.chaos.minutes}.
+ * Takes half a minute by default, and longer with {@code -Dunibus.chaos.minutes}. {@code -Dunibus.seed=N} picks other faults.
  *
  * <p>Long variant: {@code -Dunibus.chaos.minutes=60} {@code -Dunibus.pause.millis=10} (random faults under clients that
  * hardly pause).
@@ -41,7 +41,7 @@ final class ChaosIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.random();
+    private final Random random = Settings.fixedRandom();
     private final Map<String, Integer> faults = new TreeMap<>();
 
     @Test

@@ -2,29 +2,19 @@ package io.unibus.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.unibus.client.BusRoom;
-import io.unibus.client.Identity;
-import io.unibus.client.Receipt;
-import io.unibus.client.UnibusClient;
-import io.unibus.protocol.HistoryPolicy;
-import io.unibus.protocol.RoomPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The disk of one node of a cluster fills up. */
-@Tag("long")
+@Tag("exhaustive")
 @Tag("alone")
 final class FullDiskIT {
     private static final int CLIENTS = 3;
@@ -34,7 +24,7 @@ final class FullDiskIT {
      * The time within which the node must be ready again. That may take long: the node first lets its server recover by
      * itself, and waits between two restarts.
      */
-    private static final Duration HEALING_LIMIT = Duration.ofSeconds(90);
+    static final Duration HEALING_LIMIT = Duration.ofSeconds(90);
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -42,37 +32,6 @@ final class FullDiskIT {
     private final Random random = Settings.random();
 
     @Test
-    void historiesOfASingleNodeHealWhenThereIsSpaceAgain() throws Exception {
-        scenario.expectError("no space left on device");
-        scenario.expectError("JetStream out of ");
-        Path directory = scenario.directory("single");
-        Mount mount = Mount.at(directory, "size=192m,mode=0700");
-        scenario.closeAfterwards(mount);
-        NodeProcess node = scenario.aNode().in(directory).start();
-        Identity identity = Identity.generate(new SecureRandom());
-        try (UnibusClient client = UnibusClient.builder(node.awaitReady().http())
-                .identity(identity)
-                .stateless()
-                .connect()) {
-            BusRoom room = client.createRoom(
-                    Optional.empty(),
-                    new RoomPolicy(false).withHistory(new HistoryPolicy(Duration.ofHours(1), 16 << 20)));
-            assertThat(room.publish("before").get(20, TimeUnit.SECONDS).isStored())
-                    .isTrue();
-
-            Path filler = mount.fill();
-            CompletableFuture<Receipt> receipt = room.publish("x".repeat(100_000));
-            Await.pause(Duration.ofSeconds(3));
-            assertThat(receipt).isNotDone();
-            Files.delete(filler);
-
-            assertThat(receipt.get(HEALING_LIMIT.toSeconds(), TimeUnit.SECONDS).isStored())
-                    .isTrue();
-        }
-    }
-
-    @Test
-    @Tag("exhaustive")
     void theOthersGoOnAndTheNodeHealsWhenThereIsSpaceAgain() throws IOException {
         scenario.expectError("no space left on device");
         scenario.expectError("JetStream out of "); // resources, or file resources

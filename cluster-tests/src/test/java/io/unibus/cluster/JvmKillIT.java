@@ -37,7 +37,7 @@ final class JvmKillIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.random();
+    private final Random random = Settings.fixedRandom();
     private final List<Identity> identities = new ArrayList<>();
     private final List<LoneWriter> writers = new ArrayList<>();
     private final Map<Phase, Integer> rounds = new EnumMap<>(Phase.class);

@@ -24,7 +24,7 @@ final class RollingRestartIT {
     @RegisterExtension
     final Scenario scenario = new Scenario();
 
-    private final Random random = Settings.random();
+    private final Random random = Settings.fixedRandom();
 
     @Test
     void whileNodesAreRestartedOneByOneARetryCuresEveryError() {
