@@ -21,6 +21,7 @@ enum BenchmarkPart {
     PORTS,
     HISTORY,
     HISTORIES,
+    DISK,
     GATEWAY,
     FILES,
     FILE_MEMORY,
@@ -62,6 +63,7 @@ enum BenchmarkPart {
             case FILES -> new FileBenchmark(run).run();
             case FILE_MEMORY -> new FileMemoryBenchmark(run).run();
             case HISTORIES -> ManyHistoriesBenchmark.run(run);
+            case DISK -> new DiskBenchmark(run).run();
             case GATEWAY -> new GatewayBenchmark(run).run();
             case JOB_RATES -> new JobSpeedBenchmark(run).measureRates();
             case JOB_BACKLOG -> new JobSpeedBenchmark(run).measureBacklogs();

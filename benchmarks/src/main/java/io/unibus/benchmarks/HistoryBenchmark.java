@@ -29,9 +29,10 @@ final class HistoryBenchmark {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final String CALLER = SampleRooms.endpoint(0).nkey();
+
     private final BenchmarkRun run;
-    private final HttpClient http = HttpClient.newHttpClient();
-    private final String caller = SampleRooms.endpoint(0).nkey();
 
     HistoryBenchmark(BenchmarkRun run) {
         this.run = run;
@@ -48,7 +49,7 @@ final class HistoryBenchmark {
         Connection history =
                 ControlLogin.connect(node.bus().getAuthority(), node.data().resolve("cluster.key"), "HISTORY");
         try {
-            createRoom(node.url());
+            createRoom(node.url(), "kept");
             store(bus);
             var unused = readByRoute(node.url(), BINARY) + readByDirectGets(history); // to warm up
             run.eachRound("reads", round -> {
@@ -62,13 +63,14 @@ final class HistoryBenchmark {
         }
     }
 
-    private void createRoom(URI node) throws IOException, InterruptedException {
-        String room =
-                "{\"room_id\":\"kept\",\"policy\":{\"encrypted\":false,\"history\":{\"max_age\":\"24h\",\"max_bytes\":"
-                        + (1L << 30) + "}}}";
-        HttpResponse<String> answer = http.send(
+    /** Creates an unencrypted room with a history of 1 GiB. */
+    static void createRoom(URI node, String id) throws IOException, InterruptedException {
+        String room = "{\"room_id\":\"" + id
+                + "\",\"policy\":{\"encrypted\":false,\"history\":{\"max_age\":\"24h\",\"max_bytes\":" + (1L << 30)
+                + "}}}";
+        HttpResponse<String> answer = HTTP.send(
                 HttpRequest.newBuilder(node.resolve("/rooms"))
-                        .header("Unibus-Endpoint", caller)
+                        .header("Unibus-Endpoint", CALLER)
                         .POST(HttpRequest.BodyPublishers.ofString(room))
                         .build(),
                 BodyHandlers.ofString());
@@ -103,9 +105,9 @@ final class HistoryBenchmark {
     private double readByRoute(URI node, String form) throws Exception {
         long begin = System.nanoTime();
         for (int after = 0; after < MESSAGES; after += PAGE) {
-            HttpResponse<byte[]> page = http.send(
+            HttpResponse<byte[]> page = HTTP.send(
                     HttpRequest.newBuilder(node.resolve("/rooms/kept/history?after=" + after))
-                            .header("Unibus-Endpoint", caller)
+                            .header("Unibus-Endpoint", CALLER)
                             .header("Accept", form)
                             .build(),
                     BodyHandlers.ofByteArray());

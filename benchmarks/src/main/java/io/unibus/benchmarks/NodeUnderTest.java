@@ -36,6 +36,18 @@ final class NodeUnderTest implements RunningBus {
 
     /** Starts a node with additional command-line options, and returns when it is ready. */
     static NodeUnderTest start(Path root, Path directory, String... options) throws IOException {
+        return startWith(new ProcessBuilder(), root, directory, options);
+    }
+
+    /** Starts the node of a release's tree, whatever {@code UNIBUS_JAR} says. */
+    static NodeUnderTest startRelease(Path tree, Path directory) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder();
+        builder.environment().remove("UNIBUS_JAR");
+        return startWith(builder, tree, directory);
+    }
+
+    private static NodeUnderTest startWith(ProcessBuilder builder, Path root, Path directory, String... options)
+            throws IOException {
         Path data = directory.resolve("data");
         Path log = directory.resolve("node.log");
         List<String> command = new ArrayList<>(List.of(
@@ -48,7 +60,7 @@ final class NodeUnderTest implements RunningBus {
                 "--nats",
                 "127.0.0.1:0"));
         command.addAll(List.of(options));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectError(log.toFile());
+        builder.command(command).redirectError(log.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         long begin = System.nanoTime();
         ChildProcess process = ChildProcess.start(builder);
@@ -103,6 +115,10 @@ final class NodeUnderTest implements RunningBus {
             }
         }
         return shares;
+    }
+
+    long pid() {
+        return process.process().pid();
     }
 
     /** Kills the node and its server, as if the host had died. */
