@@ -455,6 +455,11 @@ paths:
               required: true
               description: Sequence of the newest message at that time, according to the leader of the history; 0 if there was none yet.
               schema: { type: integer, format: int64 }
+            Unibus-Lost-Sequences:
+              description: |
+                Ascending ranges of sequences that a damaged disk may have lost, such as `4-6,9-9`; absent without any. The page covers
+                them, except that the first range can end directly before `Unibus-First-Sequence`.
+              schema: { type: string }
             Unibus-Shared-History:
               description: Present if the history shares a stream. It is `full` while the node drops new messages for lack of space.
               schema: { type: string, enum: [open, full] }
@@ -2847,14 +2852,14 @@ components:
       description: |
         `file-conflict`: the request contradicts what is stored under this id. `file-incomplete`: the upload is not finished.
         `files-full`, `user-limit`: the file exceeds the limit that the detail names. `nodes-outdated`: a node does not support
-        files. `room-not-a-queue`: only a queue holds files.
+        files. `room-not-a-queue`: only a queue holds files. `file-lost`: a damaged disk has lost the chunk, and no node has a copy.
       content:
         application/problem+json:
           schema:
             title: FileConflictProblem
             allOf:
               - $ref: "#/components/schemas/Problem"
-              - properties: { code: { enum: [file-conflict, file-incomplete, files-full, user-limit, nodes-outdated, room-not-a-queue] } }
+              - properties: { code: { enum: [file-conflict, file-incomplete, file-lost, files-full, user-limit, nodes-outdated, room-not-a-queue] } }
     FilesUnavailable:
       description: |
         Files cannot be reached now. Every request may be repeated. `files-unavailable`, `busy`, `quorum-unconfirmed`,

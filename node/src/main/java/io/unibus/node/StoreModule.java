@@ -99,6 +99,7 @@ final class StoreModule {
             @Named(BusModule.HISTORY) ConnectionSource account,
             Optional<ClusterKeeper> cluster,
             FileIndex index,
+            StreamDamage damage,
             NodeBus bus,
             RoomHistories histories,
             @Named(DISK_SHARE) long diskShare,
@@ -107,7 +108,7 @@ final class StoreModule {
             NodeClock clock) {
         return new NodeFiles(
                 store,
-                new FileStreams(account, nanoTime, config.opTimeout()),
+                new FileStreams(account, damage, nanoTime, config.opTimeout()),
                 index,
                 config.fileLimits(),
                 () -> histories.leftForFiles(diskShare),

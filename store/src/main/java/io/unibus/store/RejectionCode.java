@@ -30,6 +30,7 @@ public enum RejectionCode {
     FILE_SENDER_ONLY("file-sender-only", Kind.FORBIDDEN),
     FILE_CONFLICT("file-conflict", Kind.CONFLICT),
     FILE_INCOMPLETE("file-incomplete", Kind.CONFLICT),
+    FILE_LOST("file-lost", Kind.CONFLICT),
     FILES_FULL("files-full", Kind.CONFLICT),
     NODES_OUTDATED("nodes-outdated", Kind.CONFLICT),
     REKEY_REQUIRED("rekey-required", Kind.CONFLICT),

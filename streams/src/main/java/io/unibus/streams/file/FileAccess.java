@@ -13,7 +13,6 @@ import io.unibus.store.Rejection;
 import io.unibus.store.RejectionCode;
 import io.unibus.streams.file.FileRecord.Phase;
 import io.unibus.streams.jetstream.Freshness;
-import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -134,10 +133,29 @@ public final class FileAccess {
             requireChunk(file, chunk);
             return storage.read(file, chunk)
                     .map(Outcome::done)
-                    .orElseGet(() -> status(id).map(undeleted -> {
-                        throw new StreamUnavailableException("chunk " + chunk + " of file " + id + " is missing");
-                    }));
+                    .orElseGet(() -> undeleted(file).flatMap(same -> search(file, chunk)));
         });
+    }
+
+    private Outcome<byte[]> search(FileRecord file, int chunk) {
+        return storage.search(file, chunk)
+                .map(Outcome::done)
+                .orElseGet(
+                        () -> undeleted(file)
+                                .flatMap(
+                                        same -> refused(
+                                                RejectionCode.FILE_LOST,
+                                                "File " + file.key().id()
+                                                        + " is damaged: a bad disk has lost its chunk " + chunk
+                                                        + ", and no node has a copy. Delete the file, have it sent again, and tell the node's operator.")));
+    }
+
+    /** Confirms that a file still exists, and so should have its chunks. */
+    private Outcome<FileRecord> undeleted(FileRecord file) {
+        return live(
+                file.key().id(),
+                storage.find(file.key(), Freshness.CONFIRMED)
+                        .filter(found -> found.upload().equals(file.upload())));
     }
 
     /** Makes a file readable. A repetition keeps the first descriptor. */
@@ -196,7 +214,10 @@ public final class FileAccess {
         return found.map(Outcome::done)
                 .orElseGet(() -> refused(
                         RejectionCode.FILE_NOT_FOUND,
-                        "Room " + room.roomId() + " has no file " + id + "; it may have expired or been deleted."));
+                        "Room " + room.roomId() + " has no file " + id + "; it may have expired or been deleted"
+                                + (storage.damageOfRecords().loss().isPresent()
+                                        ? ", or a damaged disk has lost it."
+                                        : ".")));
     }
 
     private boolean isOwn(FileRecord file) {

@@ -77,11 +77,13 @@ public final class FileIndex {
         }
         storage.records().readAfter(through.get(), freshness, (key, value) -> {
             if (key.startsWith(FileKey.PREFIX)) {
-                FileRecord file = FileRecord.decode(value);
-                files.put(file.key(), file.in(file.phase(), file.since()));
+                add(FileRecord.decode(value));
             }
             through.set(value.sequence());
         });
+        if (storage.damageOfRecords().isCurable()) {
+            addSkipped(storage);
+        }
         List<FileRecord> all = List.copyOf(files.values());
         usage = new Usage(
                 all.stream().filter(FileRecord::isComplete).count(),
@@ -90,6 +92,20 @@ public final class FileIndex {
                         .count(),
                 all.stream().mapToLong(FileRecord::bytes).sum());
         return all;
+    }
+
+    private void add(FileRecord file) {
+        files.put(file.key(), file.in(file.phase(), file.since()));
+    }
+
+    /** Adds the records that the leader has, and a damaged replica has left out. */
+    private void addSkipped(FileStreams storage) {
+        Set<String> skipped = new HashSet<>();
+        var unused = storage.records().list(FileKey.PREFIX + ">", Freshness.ANY, skipped::add);
+        files.keySet().forEach(key -> skipped.remove(key.text()));
+        if (!skipped.isEmpty()) {
+            storage.findAtLeader(List.copyOf(skipped)).forEach(this::add);
+        }
     }
 
     void forget(FileRecord purged) {

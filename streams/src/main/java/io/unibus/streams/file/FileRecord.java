@@ -130,8 +130,12 @@ record FileRecord(
     }
 
     static FileRecord decode(StreamRecord stored) {
+        return decode(stored.data(), stored.sequence());
+    }
+
+    static FileRecord decode(byte[] data, long revision) {
         try {
-            JsonObject json = JsonObject.parse(stored.data());
+            JsonObject json = JsonObject.parse(data);
             FileStatus status = FileStatus.fromJson(json);
             return new FileRecord(
                     new FileKey(new RoomId(json.requiredString("room_id")), status.id()),
@@ -142,7 +146,7 @@ record FileRecord(
                     status.storedAt(),
                     status.descriptor(),
                     json.requiredLong("attached"),
-                    stored.sequence());
+                    revision);
         } catch (MalformedException e) {
             throw new StreamUnavailableException("the record of a file is damaged: " + e.getMessage());
         }

@@ -4,13 +4,16 @@ import io.unibus.protocol.RoomId;
 import io.unibus.protocol.internal.file.ChunkRange;
 import io.unibus.store.Outcome;
 import io.unibus.store.kv.ConnectionSource;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.stream.JetStreamQueue;
+import io.unibus.streams.history.stream.KnownDamage;
 import io.unibus.streams.history.stream.QueueStream;
 import io.unibus.streams.history.stream.StreamNames;
 import io.unibus.streams.jetstream.Creation;
 import io.unibus.streams.jetstream.Freshness;
 import io.unibus.streams.jetstream.JetStreamClient;
 import io.unibus.streams.jetstream.KeyedStream;
+import io.unibus.streams.jetstream.MessageQuery;
 import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.time.Duration;
@@ -39,21 +42,28 @@ public final class FileStreams {
     private static final int MAX_ATTEMPTS = 16;
 
     private final JetStreamClient client;
+    private final StreamDamage damage;
     private final RecentRecords recent;
     private final Duration limit;
     private final KeyedStream records;
     private final KeyedStream chunks;
     private volatile boolean exists;
 
+    /** Creates streams that know of no damage. */
+    public FileStreams(ConnectionSource account, LongSupplier nanoTime, Duration limit) {
+        this(account, StreamDamage.NONE, nanoTime, limit);
+    }
+
     /**
      * @param account leads to the account {@code HISTORY}
      * @param limit for each operation
      */
-    public FileStreams(ConnectionSource account, LongSupplier nanoTime, Duration limit) {
-        this(new JetStreamClient(account, nanoTime), new RecentRecords(nanoTime), limit);
+    public FileStreams(ConnectionSource account, StreamDamage damage, LongSupplier nanoTime, Duration limit) {
+        this(new JetStreamClient(account, nanoTime), damage, new RecentRecords(nanoTime), limit);
     }
 
-    private FileStreams(JetStreamClient client, RecentRecords recent, Duration limit) {
+    private FileStreams(JetStreamClient client, StreamDamage damage, RecentRecords recent, Duration limit) {
+        this.damage = damage;
         this.recent = recent;
         this.client = client;
         this.limit = limit;
@@ -62,15 +72,23 @@ public final class FileStreams {
     }
 
     private static KeyedStream keyed(JetStreamClient client, String name, Duration limit) {
-        return new KeyedStream(client, name, "_" + name + ".", () -> limit);
+        return new KeyedStream(client, name, prefixOf(name), () -> limit);
+    }
+
+    private static String prefixOf(String stream) {
+        return "_" + stream + ".";
     }
 
     FileStreams withLimit(Duration other) {
-        return new FileStreams(client, recent, other);
+        return new FileStreams(client, damage, recent, other);
     }
 
     KeyedStream records() {
         return records;
+    }
+
+    KnownDamage damageOfRecords() {
+        return new KnownDamage(damage, StreamNames.FILE_RECORDS);
     }
 
     QueueStream queue(RoomId room) {
@@ -116,10 +134,30 @@ public final class FileStreams {
             return List.of();
         }
         List<String> names = keys.stream().map(FileKey::text).toList();
-        Map<String, StreamRecord> found = records.get(names, freshness).orElseThrow();
+        if (damageOfRecords().exists()) {
+            return findAtLeader(names);
+        }
+        try {
+            Map<String, StreamRecord> found = records.get(names, freshness).orElseThrow();
+            return names.stream()
+                    .flatMap(name -> Stream.ofNullable(found.get(name)))
+                    .map(FileRecord::decode)
+                    .toList();
+        } catch (StreamUnavailableException e) {
+            damageOfRecords().suspect(); // one unreadable record fails the whole request
+            throw e;
+        }
+    }
+
+    /** Returns the records with these names that the leader can read, as a confirmed read. A damaged replica could hide some. */
+    List<FileRecord> findAtLeader(List<String> names) {
+        String stream = StreamNames.FILE_RECORDS;
+        var unused = records.list(names.get(0), Freshness.CONFIRMED, key -> {}); // waits until it has all writes
+        damageOfRecords().requireWholeLeader(client, limit);
         return names.stream()
-                .flatMap(name -> Stream.ofNullable(found.get(name)))
-                .map(FileRecord::decode)
+                .flatMap(name ->
+                        client.getFromLeader(stream, MessageQuery.lastOf(prefixOf(stream) + name), limit).stream())
+                .map(stored -> FileRecord.decode(stored.data(), stored.sequence()))
                 .toList();
     }
 
@@ -177,6 +215,24 @@ public final class FileStreams {
 
     Optional<byte[]> read(FileRecord file, int chunk) {
         return chunks.find(keyOf(file, chunk));
+    }
+
+    /** Asks all replicas for a chunk of a complete file that {@link #read} has not found. Returns empty if it is lost for good. */
+    Optional<byte[]> search(FileRecord file, int chunk) {
+        KnownDamage known = new KnownDamage(damage, StreamNames.FILE_CHUNKS);
+        known.suspect();
+        var unused = chunks.list(keyOf(file, chunk), Freshness.CONFIRMED, key -> {}); // a new leader may have lagged
+        for (int asks = 0; asks < KnownDamage.ASKS; asks++) {
+            Optional<byte[]> found = read(file, chunk);
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        if (known.isCurable()) {
+            throw new StreamUnavailableException(
+                    "chunk " + chunk + " of file " + file.key().id() + " awaits a repair");
+        }
+        return Optional.empty();
     }
 
     /** Returns whether all chunks are stored. Only a lack must be confirmed. */

@@ -75,6 +75,7 @@ public final class RoomHistories implements AutoCloseable {
         this.shared = new SharedHistories(
                 store,
                 bus,
+                damage,
                 settings.replicas(),
                 () -> division.sharedBytes(disk.getAsLong() - budget.used()),
                 users::exhausted,
@@ -99,7 +100,7 @@ public final class RoomHistories implements AutoCloseable {
             KeeperServices keepers,
             LongSupplier nanoTime,
             NodeClock clock) {
-        HistoryStreams streams = new JetStreamHistory(bus.account(), settings::subjects, nanoTime);
+        HistoryStreams streams = new JetStreamHistory(bus.account(), settings::subjects, damage, nanoTime);
         return new RoomHistories(store, streams, bus, settings, damage, opTimeout, keepers, nanoTime, clock);
     }
 
@@ -180,11 +181,7 @@ public final class RoomHistories implements AutoCloseable {
                 room.policy().history().orElseThrow(),
                 opTimeout.dividedBy(READING_DIVISOR),
                 messages -> reader.read(messages, after, count, visibility));
-        return new RecordPage(
-                page.range(),
-                page.through(),
-                page.records(),
-                Optional.of(shared.refusesWrites(room.roomId()) ? RecordPage.Sharing.FULL : RecordPage.Sharing.OPEN));
+        return page.with(shared.refusesWrites(room.roomId()) ? RecordPage.Sharing.FULL : RecordPage.Sharing.OPEN);
     }
 
     /** Returns the storage of a queue for one request of a member. */

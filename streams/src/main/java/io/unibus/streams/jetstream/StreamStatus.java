@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param first the oldest sequence; {@code last + 1} if the stream is empty
  * @param last the newest sequence, even if its message is gone
  * @param time the time of the answer, by the server's clock
+ * @param leader the name of the server that leads the stream; may be empty without a cluster
  * @param behind the replicas that are online and lack messages
  */
 public record StreamStatus(
@@ -26,6 +27,7 @@ public record StreamStatus(
         long first,
         long last,
         Instant time,
+        String leader,
         List<Lag> behind) {
     /** A replica, and the number of operations that it lacks. */
     public record Lag(String server, long operations) {}
@@ -47,6 +49,7 @@ public record StreamStatus(
                 Optional.ofNullable(JsonValueUtils.readDate(info, "ts"))
                         .map(Instant::from)
                         .orElse(Instant.EPOCH),
+                JsonValueUtils.readString(JsonValueUtils.readObject(info, "cluster"), "leader", ""),
                 lagsIn(JsonValueUtils.readObject(info, "cluster")));
     }
 

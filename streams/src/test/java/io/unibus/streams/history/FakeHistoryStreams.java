@@ -3,6 +3,7 @@ package io.unibus.streams.history;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.HistoryStreams;
 import io.unibus.streams.history.stream.QueueStream;
@@ -28,6 +29,8 @@ final class FakeHistoryStreams implements HistoryStreams {
     private final List<StreamRecord> records = new CopyOnWriteArrayList<>();
     private final List<Integer> asked = new CopyOnWriteArrayList<>();
 
+    final ToldDamage damage = new ToldDamage();
+
     /** The streams that have the subjects of 0.1. */
     final Set<String> direct = ConcurrentHashMap.newKeySet();
 
@@ -49,6 +52,9 @@ final class FakeHistoryStreams implements HistoryStreams {
     /** The sequences that no replica has any more. */
     volatile Set<Long> lost = Set.of();
 
+    /** The sequences that the leader lacks, whatever the replica of a batch has. */
+    volatile Set<Long> lostByLeader = Set.of();
+
     /** The number of newest messages that the replica of the next request lacks; the replica after it has all. */
     volatile int behind;
 
@@ -68,6 +74,11 @@ final class FakeHistoryStreams implements HistoryStreams {
     /** Returns the numbers of replicas that the attempts to create streams have asked for. */
     List<Integer> asked() {
         return asked;
+    }
+
+    @Override
+    public StreamDamage damage() {
+        return damage;
     }
 
     @Override
@@ -153,7 +164,9 @@ final class FakeHistoryStreams implements HistoryStreams {
         requireAnswer();
         return records.stream()
                 .mapToLong(StreamRecord::sequence)
-                .filter(sequence -> sequence >= Math.max(from, first) && !lost.contains(sequence))
+                .filter(sequence -> sequence >= Math.max(from, first)
+                        && !lost.contains(sequence)
+                        && !lostByLeader.contains(sequence))
                 .findFirst();
     }
 

@@ -3,6 +3,7 @@ package io.unibus.streams.history;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.HistoryReader;
@@ -85,7 +86,41 @@ final class HistoryReaderTest {
         RecordPage page = read(0, 10);
         assertThat(texts(page)).isEqualTo("ad");
         assertThat(page.through()).isEqualTo(5);
+        assertThat(page.lost()).containsExactly(new HistoryRange(2, 3), new HistoryRange(5, 5));
+        assertThat(streams.damage.suspected).containsExactly(BusSubjects.historyStream(ROOM));
         assertThat(texts(read(1, 10))).isEqualTo("d");
+    }
+
+    @Test
+    void messageThatOnlyARarelyAskedReplicaHasIsNotSkipped() {
+        streams.store("a", "b", "c", "d");
+        streams.lostByLeader = Set.of(2L, 3L);
+        AtomicLong asks = new AtomicLong();
+        streams.beforeBatch = () -> streams.lost = asks.incrementAndGet() % 40 == 0 ? Set.of(2L) : Set.of(2L, 3L);
+        RecordPage page = read(0, 10);
+        assertThat(texts(page)).isEqualTo("acd");
+        assertThat(page.lost()).containsExactly(new HistoryRange(2, 2));
+    }
+
+    @Test
+    void nothingIsSkippedWhileARepairIsPossible() {
+        streams.store("a", "b", "c");
+        streams.lost = Set.of(2L);
+        streams.damage.nodes.add("n1");
+        streams.beforeBatch = () -> nanos.addAndGet(Duration.ofMillis(10).toNanos());
+        assertThatThrownBy(() -> read(1, 10)).isInstanceOf(StreamUnavailableException.class);
+        streams.damage.lose(BusSubjects.historyStream(ROOM), 2, 2);
+        assertThat(texts(read(1, 10))).isEqualTo("c");
+    }
+
+    @Test
+    void lostBeginningIsNoExpiry() {
+        streams.store("a", "b", "c", "d");
+        streams.first = 4;
+        streams.damage.lose(BusSubjects.historyStream(ROOM), 2, 3);
+        assertThat(read(0, 10).lost()).containsExactly(new HistoryRange(2, 3));
+        streams.first = 5;
+        assertThat(read(0, 10).lost()).as("once a later message has expired").isEmpty();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.unibus.embeddednats.HostPort;
 import io.unibus.embeddednats.NatsBinary;
 import io.unibus.embeddednats.NatsServer;
 import io.unibus.embeddednats.ServerConfig;
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.history.shared.ShardStreams;
@@ -113,6 +114,21 @@ final class StaleAnswersIT {
                         .lastSequence(0, Deadline.in(LIMIT, System::nanoTime)))
                 .isEqualTo(7);
         assertThatThrownBy(() -> client.probeStatus("ANY", LIMIT)).hasMessage("it has no leader");
+    }
+
+    @Test
+    void damagedLeaderIsBelievedOnlyWithoutAWholeReplica() {
+        replicas.subscribe("$JS.API.STREAM.INFO.*", request -> answer(request, info(LEADER, 7)));
+        ToldDamage damage = new ToldDamage();
+        JetStreamHistory wary =
+                new JetStreamHistory(() -> connection, () -> HistorySubjects.DIRECT, damage, System::nanoTime);
+
+        damage.nodes.add("b");
+        assertThat(wary.range(ROOM, LIMIT).last()).isEqualTo(7);
+        damage.nodes.add("a");
+        assertThatThrownBy(() -> wary.range(ROOM, LIMIT)).hasMessageContaining("the damaged replica on a leads");
+        damage.lose(BusSubjects.historyStream(ROOM), 2, 2);
+        assertThat(wary.range(ROOM, LIMIT).last()).isEqualTo(7);
     }
 
     @Test

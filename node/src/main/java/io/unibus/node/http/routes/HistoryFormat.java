@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The formats of a page of a history. */
 enum HistoryFormat {
@@ -54,6 +55,7 @@ enum HistoryFormat {
     static final String FIRST = "Unibus-First-Sequence";
     static final String LAST = "Unibus-Last-Sequence";
     static final String THROUGH = "Unibus-Through-Sequence";
+    static final String LOST = "Unibus-Lost-Sequences";
 
     /** The approximate size of a record without its data, in bytes. */
     private static final int ESTIMATED_OVERHEAD = 64;
@@ -79,6 +81,13 @@ enum HistoryFormat {
         headers.put(FIRST, String.valueOf(page.range().first()));
         headers.put(LAST, String.valueOf(page.range().last()));
         headers.put(THROUGH, String.valueOf(page.through()));
+        if (!page.lost().isEmpty()) {
+            headers.put(
+                    LOST,
+                    page.lost().stream()
+                            .map(lost -> lost.first() + "-" + lost.last())
+                            .collect(Collectors.joining(",")));
+        }
         page.sharing()
                 .ifPresent(state ->
                         headers.put("Unibus-Shared-History", state.name().toLowerCase(Locale.ROOT)));

@@ -8,9 +8,20 @@ import java.util.Optional;
  *
  * @param oldest the first record that is stored
  * @param live the first record within the room's limits; empty if all have expired
+ * @param beforeHole the expired record before the live one, if positions are missing between the two
  */
-public record HistoryExtent(RecordMark oldest, Optional<RecordMark> live, RecordMark head) {
+public record HistoryExtent(
+        RecordMark oldest, Optional<RecordMark> beforeHole, Optional<RecordMark> live, RecordMark head) {
     public HistoryRange range() {
-        return new HistoryRange(live.map(RecordMark::firstPosition).orElse(head.position() + 1), head.position());
+        long first = beforeHole
+                .map(expired -> expired.position() + 1)
+                .or(() -> live.map(RecordMark::firstPosition))
+                .orElse(head.position() + 1);
+        return new HistoryRange(first, head.position());
+    }
+
+    /** Returns the first record that must stay. Another replica may have the messages of a hole, and they may be live. */
+    Optional<RecordMark> firstKept() {
+        return beforeHole.or(() -> live);
     }
 }

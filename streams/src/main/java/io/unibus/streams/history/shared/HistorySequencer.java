@@ -91,6 +91,11 @@ final class HistorySequencer {
     /** Puts the last record of a room into the index, in another thread. */
     interface HeadLoader {
         void load(RoomId room, Consumer<Loading> outcome);
+
+        /** Returns whether later records of a room may have been lost, so that its head must be loaded again. */
+        default boolean mayHaveLostEnd(SharedRoom room, RecordMark head) {
+            return false;
+        }
     }
 
     enum Loading {
@@ -260,8 +265,8 @@ final class HistorySequencer {
         long now = nanoTime.getAsLong();
         boolean isFull = isRefused.test(lane.room);
         lane.backlog.dropWhile(first -> isFull || now - first.sinceNanos() > MAX_AGE_NANOS);
-        Optional<SharedIndex.Known> known =
-                index.find(lane.room).filter(room -> !room.head().equals(lane.doubted));
+        Optional<SharedIndex.Known> known = index.find(lane.room)
+                .filter(room -> !room.head().equals(lane.doubted) && !heads.mayHaveLostEnd(room.room(), room.head()));
         if (known.isPresent()
                 && !known.get().head().isUnfinished()
                 && !lane.backlog.skipConflicts(known.get().head(), lane.askedNanos)) {

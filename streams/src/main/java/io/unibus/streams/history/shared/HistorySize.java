@@ -9,10 +9,15 @@ public record HistorySize(long messages, long bytes) {
     /** The bytes by which a record in a shard is about larger than its message in a stream of its own. */
     static final int RECORD_OVERHEAD = 200;
 
+    /** The bytes that each message has at least. They limit the count, since a loss leaves positions empty. */
+    private static final int LEAST_BYTES = 30;
+
     static HistorySize between(@Nullable RecordMark first, RecordMark head) {
-        return first == null
-                ? ZERO
-                : new HistorySize(head.position() - first.firstPosition() + 1, head.total() - first.totalBefore());
+        if (first == null) {
+            return ZERO;
+        }
+        long bytes = head.total() - first.totalBefore();
+        return new HistorySize(Math.min(head.position() - first.firstPosition() + 1, bytes / LEAST_BYTES), bytes);
     }
 
     long storedBytes() {

@@ -25,6 +25,9 @@ final class RecordSearch {
         this.streams = streams;
     }
 
+    /** The first record that passes a test, and an earlier one after which no message comes before it; itself if it is the oldest. */
+    record Step(RecordMark before, RecordMark found) {}
+
     /**
      * Returns the first record between two that passes a test.
      *
@@ -32,8 +35,14 @@ final class RecordSearch {
      */
     Optional<RecordMark> first(
             SharedRoom room, RecordMark oldest, RecordMark head, Predicate<RecordMark> test, Deadline deadline) {
+        return step(room, oldest, head, test, deadline).map(Step::found);
+    }
+
+    /** Searches as {@link #first} does. */
+    Optional<Step> step(
+            SharedRoom room, RecordMark oldest, RecordMark head, Predicate<RecordMark> test, Deadline deadline) {
         if (test.test(oldest) || oldest.sequence() >= head.sequence() || !test.test(head)) {
-            return Optional.of(oldest).filter(test);
+            return Optional.of(oldest).filter(test).map(mark -> new Step(mark, mark));
         }
         Bounds bounds = new Bounds(oldest, head, test);
         recall(head.origin()).forEach(mark -> bounds.narrow(mark.sequence(), mark));
@@ -42,7 +51,7 @@ final class RecordSearch {
             for (long from = bounds.failed.sequence() + 1; bounds.isOpen(); from = bounds.middle()) {
                 bounds.narrow(from, streams.next(room, from, deadline));
             }
-            return Optional.of(bounds.passed);
+            return Optional.of(new Step(bounds.failed, bounds.passed));
         } finally { // also after a time-out, so that the next attempt gets further
             remember(bounds.failed);
             remember(bounds.passed);

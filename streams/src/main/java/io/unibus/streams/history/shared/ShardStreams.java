@@ -5,7 +5,9 @@ import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.kv.Deadline;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.stream.HistoryMissingException;
+import io.unibus.streams.history.stream.KnownDamage;
 import io.unibus.streams.history.stream.StreamNames;
 import io.unibus.streams.jetstream.AnswerCode;
 import io.unibus.streams.jetstream.Creation;
@@ -26,12 +28,23 @@ public final class ShardStreams {
     static final Duration DUPLICATE_WINDOW = Duration.ofMinutes(2);
 
     private final JetStreamClient client;
+    private final StreamDamage damage;
 
     /** @param time the time by the clock of its leader */
     public record ShardState(long bytes, long lastSequence, Instant time) {}
 
+    /** Creates streams that know of no damage. */
     public ShardStreams(ConnectionSource connections, LongSupplier nanoTime) {
+        this(connections, StreamDamage.NONE, nanoTime);
+    }
+
+    public ShardStreams(ConnectionSource connections, StreamDamage damage, LongSupplier nanoTime) {
         this.client = new JetStreamClient(connections, nanoTime);
+        this.damage = damage;
+    }
+
+    KnownDamage damage(SharedRoom room) {
+        return new KnownDamage(damage, room.stream());
     }
 
     /** Returns the numbers of the shards that exist. */
@@ -88,18 +101,41 @@ public final class ShardStreams {
         return rooms;
     }
 
-    /** Returns a room's last record as the leader has it; empty if there is none, or no shard. */
+    /** Returns a room's last record as the leader has it; empty if there is none, no shard, or if that record is unreadable. */
     Optional<RecordMark> head(SharedRoom room, Deadline deadline) {
         return fromLeader(room, MessageQuery.lastOf(room.subject()), deadline).map(ShardRecord::mark);
     }
 
-    /** Returns a room's first record from a sequence on, which is not after its head. Asks the leader if a replica lacks it. */
+    /** Returns a room's first record from a sequence on, which is not after its head. Asks the leader if a replica lacks it, or may be damaged. */
     RecordMark next(SharedRoom room, long sequence, Deadline deadline) {
-        return batch(room, sequence, 1, 1, deadline).stream()
+        List<ShardRecord> ofAny = damage(room).exists() ? List.of() : batch(room, sequence, 1, 1, deadline);
+        return ofAny.stream()
                 .findFirst()
-                .or(() -> fromLeader(room, MessageQuery.nextOf(room.subject(), sequence), deadline))
-                .orElseThrow(() -> new HistoryMissingException(room.id()))
-                .mark();
+                .map(ShardRecord::mark)
+                .or(() -> nextOfLeader(room, sequence, deadline))
+                .orElseThrow(() -> new HistoryMissingException(room.id()));
+    }
+
+    /** Returns a room's first record from a sequence on that the leader can read. */
+    Optional<RecordMark> nextOfLeader(SharedRoom room, long sequence, Deadline deadline) {
+        return fromLeader(room, MessageQuery.nextOf(room.subject(), sequence), deadline)
+                .map(ShardRecord::mark);
+    }
+
+    /** Returns a room's last record that the leader can read, by bisection. */
+    Optional<RecordMark> lastReadable(SharedRoom room, Deadline deadline) {
+        Optional<RecordMark> last = nextOfLeader(room, 1, deadline);
+        for (long low = 1, high = last.isEmpty() ? 0 : lastSequence(room.shard(), deadline); low <= high; ) {
+            long middle = (low + high) >>> 1;
+            Optional<RecordMark> found = nextOfLeader(room, middle, deadline);
+            if (found.isPresent()) {
+                last = found;
+                low = found.get().sequence() + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return last;
     }
 
     /** Returns a room's records from a sequence on, as any replica has them. The shard stores nothing meanwhile. */
@@ -111,6 +147,7 @@ public final class ShardStreams {
     }
 
     private Optional<ShardRecord> fromLeader(SharedRoom room, MessageQuery query, Deadline deadline) {
+        damage(room).requireWholeLeader(client, deadline.left());
         return client.getFromLeader(room.stream(), query, deadline.left())
                 .map(stored -> ShardRecord.parse(stored.sequence(), stored.data()));
     }
@@ -131,6 +168,8 @@ public final class ShardStreams {
 
     /** Deletes all records of a room. */
     public void delete(SharedRoom room, Deadline deadline) {
-        head(room, deadline).ifPresent(head -> purge(room, head.sequence() + 1, deadline));
+        head(room, deadline)
+                .or(() -> damage(room).loss().flatMap(loss -> lastReadable(room, deadline)))
+                .ifPresent(head -> purge(room, head.sequence() + 1, deadline));
     }
 }

@@ -76,7 +76,11 @@ final class ShardWrite {
 
     /** Adds a record without a message, after which the history goes on behind a position. */
     void addMarker(long position) {
-        records.add(ShardRecord.marker(last().next(position, 0, 0)));
+        addMarker(last().next(position, 0, 0));
+    }
+
+    void addMarker(RecordMark mark) {
+        records.add(ShardRecord.marker(mark));
         keys.add(UUID.randomUUID());
     }
 

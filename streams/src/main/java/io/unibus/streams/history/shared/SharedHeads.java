@@ -6,6 +6,7 @@ import io.unibus.store.Store;
 import io.unibus.store.errors.StoreException;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.thread.DaemonWorker;
+import io.unibus.streams.damage.StreamLoss;
 import io.unibus.streams.history.stream.HistoryMissingException;
 import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.jetstream.StreamUnavailableException;
@@ -21,8 +22,11 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the last records of shared histories, and begins the histories that have none. Thread-safe; closed by its creator. */
-final class SharedHeads implements AutoCloseable {
+/**
+ * Finds the last records of shared histories, and begins the histories that have none. If a history may have lost its end, a marker
+ * skips all positions that it may have had, so none is used twice. Thread-safe; closed by its creator.
+ */
+final class SharedHeads implements HistorySequencer.HeadLoader, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SharedHeads.class);
 
     private static final int THREADS = 8;
@@ -75,23 +79,61 @@ final class SharedHeads implements AutoCloseable {
         begin(room, deadline);
     }
 
-    /** Writes the first marker of a history that has no record. Unless the room is new, an earlier history may have been lost. */
+    /** Writes the first marker of a history that has no record, or one after its unreadable head. Unless the room is new, an earlier history may have been lost. */
     void begin(SharedRoom room, Deadline deadline) {
         if (!fresh.contains(room.id()) || !index.roomsByShard().containsKey(room.shard())) {
             streams.create(room.shard(), replicas.getAsInt(), deadline);
         }
-        RecordMark start = RecordMark.before(fresh.contains(room.id()) ? 1 : HistoryRange.firstAfterLoss());
-        ShardWrite write = new ShardWrite(room, start);
-        write.addMarker(start.position());
         Optional<RecordMark> before = index.head(room.id());
-        RecordMark head = streams.append(write, deadline)
-                .or(() -> streams.head(room, deadline))
-                .orElseThrow(() -> new HistoryMissingException(room.id()));
-        index.reported(room, before, Optional.of(head));
+        Optional<RecordMark> first =
+                fresh.contains(room.id()) ? Optional.of(RecordMark.before(1)) : resuming(room, deadline);
+        Optional<RecordMark> head = first.flatMap(marker -> {
+                    ShardWrite write =
+                            new ShardWrite(room, marker); // expects no head, which an unreadable one passes for
+                    write.addMarker(marker);
+                    return streams.append(write, deadline);
+                })
+                .or(() -> streams.head(room, deadline));
+        if (head.isEmpty()) {
+            streams.damage(room).suspect();
+            throw new HistoryMissingException(room.id());
+        }
+        index.reported(room, before, head);
         fresh.remove(room.id());
     }
 
-    void load(RoomId room, Consumer<HistorySequencer.Loading> done) {
+    /** Returns the marker for an old room without a head; empty if the room has records, and no known loss explains that. */
+    private Optional<RecordMark> resuming(SharedRoom room, Deadline deadline) {
+        Optional<RecordMark> readable = streams.lastReadable(room, deadline);
+        RecordMark last = readable.orElseGet(() -> RecordMark.before(HistoryRange.firstAfterLoss()));
+        return streams.damage(room)
+                .loss()
+                .filter(last::mayPrecede)
+                .map(loss -> last.skipping(loss, watch.awaitMillis(room.shard())))
+                .or(() -> readable.isEmpty() ? Optional.of(last) : Optional.empty());
+    }
+
+    @Override
+    public boolean mayHaveLostEnd(SharedRoom room, RecordMark head) {
+        return streams.damage(room).loss().filter(head::mayPrecede).isPresent();
+    }
+
+    /** Appends a marker if a loss of the shard may include the end of a history. It sends no request without a loss. */
+    void skipLostEnd(SharedRoom room, Deadline deadline) {
+        Optional<StreamLoss> loss = streams.damage(room).loss();
+        Optional<RecordMark> before = index.head(room.id());
+        Optional<RecordMark> head =
+                loss.flatMap(lost -> streams.head(room, deadline).filter(mark -> mark.mayPrecede(lost)));
+        if (head.isPresent()) {
+            ShardWrite write = new ShardWrite(room, head.get());
+            write.addMarker(head.get().skipping(loss.orElseThrow(), watch.awaitMillis(room.shard())));
+            // If another write has come first, it is the same marker of another thread or node.
+            index.reported(room, before, streams.append(write, deadline).or(() -> streams.head(room, deadline)));
+        }
+    }
+
+    @Override
+    public void load(RoomId room, Consumer<HistorySequencer.Loading> done) {
         workers.execute(() -> {
             HistorySequencer.Loading outcome = HistorySequencer.Loading.FAILED;
             try {
@@ -129,8 +171,13 @@ final class SharedHeads implements AutoCloseable {
         }
         Deadline deadline = Deadline.in(LIMIT, nanoTime);
         try {
+            skipLostEnd(room, deadline);
             Optional<RecordMark> before = index.head(room.id());
             Optional<RecordMark> head = streams.head(room, deadline);
+            if (before.isPresent()
+                    && head.map(RecordMark::sequence).orElse(0L) < before.get().sequence()) {
+                streams.damage(room).suspect();
+            }
             if (head.isEmpty()) {
                 begin(room, deadline);
             } else {

@@ -9,6 +9,7 @@ import io.unibus.store.RoomPayer;
 import io.unibus.store.Store;
 import io.unibus.store.StoreChange;
 import io.unibus.store.kv.Deadline;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.stream.HistoryMessages;
 import io.unibus.streams.history.stream.HistoryMissingException;
 import io.unibus.streams.jetstream.StreamUnavailableException;
@@ -54,13 +55,14 @@ public final class SharedHistories implements AutoCloseable {
     public SharedHistories(
             Store store,
             SharedBus bus,
+            StreamDamage damage,
             IntSupplier replicas,
             LongSupplier mostBytes,
             Function<Map<RoomPayer, Long>, Set<RoomPayer>> exhausted,
             KeeperServices keepers,
             LongSupplier nanoTime,
             NodeClock clock) {
-        ShardStreams streams = new ShardStreams(bus.account(), nanoTime);
+        ShardStreams streams = new ShardStreams(bus.account(), damage, nanoTime);
         this.store = store;
         this.nanoTime = nanoTime;
 
@@ -68,7 +70,7 @@ public final class SharedHistories implements AutoCloseable {
         this.reader = new SharedReader(streams, nanoTime, watch::awaitMillis);
         this.space = new SharedSpace(index, watch, mostBytes, exhausted);
         this.heads = new SharedHeads(store, streams, index, watch, replicas, nanoTime);
-        this.keeper = new SharedKeeper(store, streams, reader, index, watch, space, keepers, nanoTime);
+        this.keeper = new SharedKeeper(store, streams, reader, heads, index, watch, space, keepers, nanoTime);
         this.traffic = new SharedTraffic(bus, index, watch, space, heads, nanoTime);
     }
 
@@ -122,6 +124,7 @@ public final class SharedHistories implements AutoCloseable {
     /** Reads a room's messages, and begins its history first if it has none. */
     public <T> T read(SharedRoom room, HistoryPolicy policy, Duration limit, Function<HistoryMessages, T> reading) {
         Deadline deadline = Deadline.in(limit, nanoTime);
+        heads.skipLostEnd(room, deadline);
         try {
             return reading.apply(reader.messages(room, policy));
         } catch (HistoryMissingException e) {

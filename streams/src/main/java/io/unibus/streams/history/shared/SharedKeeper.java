@@ -55,6 +55,7 @@ final class SharedKeeper implements AutoCloseable {
     private final Store store;
     private final ShardStreams streams;
     private final SharedReader reader;
+    private final SharedHeads heads;
     private final SharedIndex index;
     private final ShardWatch watch;
     private final SharedSpace space;
@@ -65,6 +66,7 @@ final class SharedKeeper implements AutoCloseable {
             Store store,
             ShardStreams streams,
             SharedReader reader,
+            SharedHeads heads,
             SharedIndex index,
             ShardWatch watch,
             SharedSpace space,
@@ -74,6 +76,7 @@ final class SharedKeeper implements AutoCloseable {
         this.store = store;
         this.streams = streams;
         this.reader = reader;
+        this.heads = heads;
         this.index = index;
         this.watch = watch;
         this.space = space;
@@ -176,6 +179,7 @@ final class SharedKeeper implements AutoCloseable {
     }
 
     private void trim(SharedRoom room, HistoryPolicy policy, Deadline deadline) {
+        heads.skipLostEnd(room, deadline); // the marker of a purge would hide the loss
         Optional<RecordMark> before = index.head(room.id());
         Optional<HistoryExtent> extent = reader.extent(
                 room, policy, () -> Math.min(watch.cautiousMillis(), watch.awaitMillis(room.shard())), deadline);
@@ -211,7 +215,7 @@ final class SharedKeeper implements AutoCloseable {
             head = streams.append(marker, deadline)
                     .orElseThrow(() -> new StreamUnavailableException("it has a new message"));
         }
-        RecordMark kept = extent.live().orElse(head);
+        RecordMark kept = extent.firstKept().orElse(head);
         if (kept.totalBefore() > extent.oldest().totalBefore()) {
             streams.purge(room, kept.sequence(), deadline);
         }

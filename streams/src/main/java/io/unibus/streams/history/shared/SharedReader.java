@@ -5,6 +5,7 @@ import io.unibus.store.kv.Deadline;
 import io.unibus.streams.history.stream.HistoryMessages;
 import io.unibus.streams.history.stream.HistoryMissingException;
 import io.unibus.streams.history.stream.HistoryRange;
+import io.unibus.streams.history.stream.KnownDamage;
 import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.time.Duration;
@@ -58,9 +59,16 @@ public final class SharedReader {
             Predicate<RecordMark> isLive =
                     mark -> mark.time() > now - policy.maxAge().toMillis()
                             && head.total() - mark.totalBefore() <= policy.maxBytes();
-            Optional<RecordMark> live = search.first(room, oldest, head, isLive, deadline);
-            // A purge may have passed the head since.
-            return new HistoryExtent(oldest, live.filter(mark -> mark.sequence() <= head.sequence()), head);
+            Optional<RecordSearch.Step> live = search.step(room, oldest, head, isLive, deadline)
+                    .filter(step ->
+                            step.found().sequence() <= head.sequence()); // a purge may have passed the head since
+            return new HistoryExtent(
+                    oldest,
+                    live.filter(step ->
+                                    step.before().position() + 1 < step.found().firstPosition())
+                            .map(RecordSearch.Step::before),
+                    live.map(RecordSearch.Step::found),
+                    head);
         });
     }
 
@@ -108,18 +116,39 @@ public final class SharedReader {
             return extent.range();
         }
 
+        /** {@inheritDoc} Records before the oldest one may be purged or lost. They count as lost until it is newer than the loss. */
+        @Override
+        public Optional<HistoryRange> lostBefore(HistoryRange range) {
+            HistoryExtent known = Objects.requireNonNull(extent, "the range is read first");
+            RecordMark oldest = known.oldest();
+            return damage().loss()
+                    .filter(loss -> known.live().equals(Optional.of(oldest))
+                            && oldest.firstPosition() == range.first()
+                            && oldest.time() <= loss.foundAt().toEpochMilli())
+                    .map(loss -> Math.min(loss.last() + 1, oldest.sequence()) - loss.first())
+                    .map(most -> new HistoryRange(Math.max(oldest.start(), range.first() - most), range.first() - 1))
+                    .filter(lost -> lost.first() <= lost.last());
+        }
+
+        @Override
+        public KnownDamage damage() {
+            return streams.damage(room);
+        }
+
         @Override
         public OptionalLong nextStored(long from, Duration limit) {
-            return find(from, Deadline.in(limit, nanoTime)).stream()
+            Deadline deadline = Deadline.in(limit, nanoTime);
+            // The search may remember a record that has become unreadable.
+            return find(from, deadline).flatMap(mark -> streams.nextOfLeader(room, mark.sequence(), deadline)).stream()
                     .mapToLong(RecordMark::firstPosition)
                     .findFirst();
         }
 
         private Optional<RecordMark> find(long position, Deadline deadline) {
             HistoryExtent known = Objects.requireNonNull(extent, "the range is read first");
-            return known.live()
-                    .flatMap(live ->
-                            search.first(room, live, known.head(), mark -> mark.position() >= position, deadline));
+            return known.firstKept()
+                    .flatMap(first ->
+                            search.first(room, first, known.head(), mark -> mark.position() >= position, deadline));
         }
 
         @Override

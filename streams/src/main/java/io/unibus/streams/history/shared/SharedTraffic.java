@@ -70,8 +70,8 @@ final class SharedTraffic implements AutoCloseable {
         this.heads = heads;
         this.nanoTime = nanoTime;
         this.receipts = new ReceiptOrder(this::publishReceipt, nanoTime);
-        this.sequencer = new HistorySequencer(
-                index, space::refusesWrites, heads::load, this::write, inbox, nanoTime, watch::millis);
+        this.sequencer =
+                new HistorySequencer(index, space::refusesWrites, heads, this::write, inbox, nanoTime, watch::millis);
     }
 
     /** Begins to take messages. It is called again after it has thrown. */

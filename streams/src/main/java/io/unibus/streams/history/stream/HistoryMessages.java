@@ -4,6 +4,7 @@ import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -13,6 +14,12 @@ import java.util.OptionalLong;
 public interface HistoryMessages {
     /** Returns the range that the leader of the stream reports. */
     HistoryRange range(Duration limit);
+
+    /** Returns the positions directly before a range that may have been lost by damage, and so only look expired. */
+    Optional<HistoryRange> lostBefore(HistoryRange range);
+
+    /** Returns what is known of damage to the stream. */
+    KnownDamage damage();
 
     /** Returns the first position from one on at which the leader has a message; empty when there is none. */
     OptionalLong nextStored(long from, Duration limit);

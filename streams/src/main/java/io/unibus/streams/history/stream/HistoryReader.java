@@ -6,7 +6,7 @@ import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
@@ -14,7 +14,8 @@ import java.util.function.LongSupplier;
  *
  * <p>The leader of the stream reports the last sequence, and any replica returns the messages up to it. Sequences have
  * no gaps except at the beginning, where old messages expire, so a gap shows that a replica lags behind the leader. The
- * read is then repeated. A message is skipped only if the leader lacks it too, as after damage to a disk.
+ * read is then repeated. A message is skipped, and reported as lost, only if the leader lacks it too, many requests to the
+ * replicas do not find it, and no damaged replica is waiting for its repair.
  */
 public final class HistoryReader {
     /** The most records in a page. */
@@ -29,6 +30,9 @@ public final class HistoryReader {
     private static final long PAUSE_MILLIS = 10;
     /** The number of times in a row that the leader must lack a message; a new one may not have applied all yet. */
     private static final int LOST_CHECKS = 3;
+
+    /** Limits the ranges of lost messages in a page. */
+    private static final int MAX_HOLES = 32;
 
     private final HistoryStreams streams;
     private final LongSupplier nanoTime;
@@ -74,12 +78,18 @@ public final class HistoryReader {
         private final RecordVisibility visibility;
         private final long deadline;
         private final List<StreamRecord> records = new ArrayList<>();
+        private final List<HistoryRange> holes = new ArrayList<>();
         private final long begin;
         private HistoryRange range;
         private long next;
         private long bytes;
         private boolean full;
+
+        /** The number of times in a row that the leader has lacked the next message. */
         private int lost;
+
+        /** The lowest sequence after the next one that a replica has returned. */
+        private long following = Long.MAX_VALUE;
 
         Reading(
                 HistoryMessages messages,
@@ -106,7 +116,8 @@ public final class HistoryReader {
                     throw e;
                 }
             }
-            return new RecordPage(range, next - 1, records);
+            messages.lostBefore(range).ifPresent(before -> holes.add(0, before));
+            return new RecordPage(range, next - 1, records, holes, Optional.empty());
         }
 
         private void fill() {
@@ -137,12 +148,20 @@ public final class HistoryReader {
 
         private void addBatch(List<StreamRecord> batch) {
             for (StreamRecord record : batch) {
+                if (record.sequence() > next) {
+                    following = Math.min(following, record.sequence());
+                }
                 if (isDone() || record.sequence() != next || !accept(record)) {
                     return;
                 }
-                next++;
-                lost = 0;
+                moveTo(next + 1);
             }
+        }
+
+        private void moveTo(long sequence) {
+            next = sequence;
+            lost = 0;
+            following = Long.MAX_VALUE;
         }
 
         private boolean accept(StreamRecord record) {
@@ -162,24 +181,52 @@ public final class HistoryReader {
 
         /**
          * Handles a batch without the next sequence: skips messages that are lost, or have expired since, which the range shows, or pauses when the
-         * replica lags behind the leader.
+         * replica lags behind the leader or is damaged.
          */
         private void skipMissingOrPause() {
             HistoryRange present = messages.range(remaining(deadline));
             if (present.first() > next) {
                 full = next > begin; // the next page then says that they have expired
-                next = full ? next : present.first();
+                moveTo(full ? next : present.first());
                 range = full ? range : new HistoryRange(present.first(), Math.max(range.last(), present.first() - 1));
                 return;
             }
-            OptionalLong stored = messages.nextStored(next, remaining(deadline));
-            boolean isLost = present.last() >= next && stored.orElse(present.last() + 1) > next;
-            lost = isLost ? lost + 1 : 0;
-            if (lost == LOST_CHECKS) {
-                next = stored.orElse(present.last() + 1);
-                lost = 0;
+            long stored = messages.nextStored(next, remaining(deadline)).orElse(present.last() + 1);
+            boolean leaderLacksIt = present.last() >= next && stored > next;
+            KnownDamage damage = messages.damage();
+            if ((leaderLacksIt || following < Long.MAX_VALUE) && !damage.exists()) {
+                damage.suspect();
+            }
+            if (leaderLacksIt && isFoundElsewhere()) {
                 return;
             }
+            lost = leaderLacksIt && !damage.isCurable() ? lost + 1 : 0;
+            if (lost == LOST_CHECKS) {
+                skipLost(Math.min(Math.min(stored, following), range.last() + 1));
+            } else {
+                pause();
+            }
+        }
+
+        /** Asks the replicas for the next message. Once none is whole, slow answers must not keep a reader from the later ones. */
+        private boolean isFoundElsewhere() {
+            long missing = next;
+            for (int asks = 0; asks < KnownDamage.ASKS / LOST_CHECKS && next == missing && !full; asks++) {
+                if (messages.damage().loss().isPresent() && remaining(deadline).compareTo(limit.dividedBy(2)) < 0) {
+                    break;
+                }
+                addBatch(messages.batch(next, 1, MAX_BYTES, attemptLimit()));
+            }
+            return next > missing || full;
+        }
+
+        private void skipLost(long end) {
+            holes.add(new HistoryRange(next, end - 1));
+            full = holes.size() == MAX_HOLES;
+            moveTo(end);
+        }
+
+        private void pause() {
             try {
                 Thread.sleep(Math.min(PAUSE_MILLIS, remaining(deadline).toMillis() + 1));
             } catch (InterruptedException e) {

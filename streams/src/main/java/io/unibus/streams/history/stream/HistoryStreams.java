@@ -2,6 +2,7 @@ package io.unibus.streams.history.stream;
 
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.jetstream.Creation;
 import io.unibus.streams.jetstream.StreamRecord;
 import io.unibus.streams.jetstream.StreamUnavailableException;
@@ -14,6 +15,10 @@ import java.util.function.Supplier;
 
 /** The JetStream streams that hold the histories of rooms. Thread-safe. */
 public interface HistoryStreams {
+    /** Returns what is known of damage to the streams. */
+    default StreamDamage damage() {
+        return StreamDamage.NONE;
+    }
 
     /**
      * Creates the stream of a room, unless it exists.
@@ -90,7 +95,7 @@ public interface HistoryStreams {
      * Returns the range that the leader of a room's stream reports.
      *
      * @throws HistoryMissingException when there is no stream
-     * @throws StreamUnavailableException when the leader does not answer within the limit
+     * @throws StreamUnavailableException when the leader does not answer within the limit, or is damaged and must give way
      */
     HistoryRange range(RoomId room, Duration limit);
 

@@ -11,6 +11,7 @@ import io.unibus.protocol.internal.queue.QueueSizes;
 import io.unibus.store.kv.ConnectionSource;
 import io.unibus.store.kv.Deadline;
 import io.unibus.store.snapshot.SnapshotMessage;
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.jetstream.Creation;
 import io.unibus.streams.jetstream.JetStreamClient;
 import io.unibus.streams.jetstream.LeaderMessage;
@@ -33,14 +34,30 @@ public final class JetStreamHistory implements HistoryStreams {
 
     private final JetStreamClient client;
     private final Supplier<HistorySubjects> subjects;
+    private final StreamDamage damage;
     private final LongSupplier nanoTime;
     private volatile boolean hasSeenOneWay;
 
-    /** @param subjects returns the subjects for a new stream while none has {@link HistorySubjects#ONE_WAY} */
+    /** Creates streams that know of no damage. */
     public JetStreamHistory(ConnectionSource connections, Supplier<HistorySubjects> subjects, LongSupplier nanoTime) {
+        this(connections, subjects, StreamDamage.NONE, nanoTime);
+    }
+
+    /** @param subjects returns the subjects for a new stream while none has {@link HistorySubjects#ONE_WAY} */
+    public JetStreamHistory(
+            ConnectionSource connections,
+            Supplier<HistorySubjects> subjects,
+            StreamDamage damage,
+            LongSupplier nanoTime) {
         this.client = new JetStreamClient(connections, nanoTime);
         this.subjects = subjects;
+        this.damage = damage;
         this.nanoTime = nanoTime;
+    }
+
+    @Override
+    public StreamDamage damage() {
+        return damage;
     }
 
     /** Returns the subjects for a new stream. */
@@ -153,6 +170,7 @@ public final class JetStreamHistory implements HistoryStreams {
     public HistoryRange range(RoomId room, Duration limit) {
         return client.withShortAttempts()
                 .findStatus(BusSubjects.historyStream(room), limit)
+                .map(new KnownDamage(damage, BusSubjects.historyStream(room))::believe)
                 .map(HistoryRange::of)
                 .orElseThrow(() -> new HistoryMissingException(room));
     }

@@ -1,9 +1,11 @@
 package io.unibus.streams.history.stream;
 
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.RoomId;
 import io.unibus.streams.jetstream.StreamRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** The messages of a room that has a stream of its own, whose sequences are their positions. */
@@ -11,6 +13,19 @@ public record OwnMessages(HistoryStreams streams, RoomId room) implements Histor
     @Override
     public HistoryRange range(Duration limit) {
         return streams.range(room, limit);
+    }
+
+    @Override
+    public Optional<HistoryRange> lostBefore(HistoryRange range) {
+        return damage().loss()
+                .filter(loss -> loss.last() >= range.first() - 1)
+                .map(loss -> new HistoryRange(Math.max(1, loss.first()), range.first() - 1))
+                .filter(lost -> lost.first() <= lost.last());
+    }
+
+    @Override
+    public KnownDamage damage() {
+        return new KnownDamage(streams.damage(), BusSubjects.historyStream(room));
     }
 
     @Override
