@@ -95,6 +95,14 @@ final class DatabaseFile {
     }
 
     /**
+     * Connects to a file that may be damaged, so that reading and closing leave all files as they were. A connection that
+     * may write would apply the log of a killed process, and one that may not would leave a new log behind.
+     */
+    SqliteSession connectToCheck() throws SQLException {
+        return connect(Files.exists(log()) ? "mode=ro" : "mode=rw");
+    }
+
+    /**
      * Returns whether the store was migrated to a cluster. If the marker cannot be read, {@link #requireInPlace} fails.
      */
     boolean isMigrated() {
@@ -182,12 +190,20 @@ final class DatabaseFile {
         options.setProperty("busy_timeout", Long.toString(timeout.toMillis()));
         options.setProperty("jdbc.get_generated_keys", "false"); // otherwise each INSERT is followed by a query
         SQLiteConnection connection = SqliteLibrary.connect(url, options);
-        return new SqliteSession(connection);
+        SqliteSession session = new SqliteSession(connection);
+        try {
+            RowChecksum.addTo(connection);
+        } catch (SQLException e) {
+            session.close();
+            throw e;
+        }
+        return session;
     }
 
     private void configureWriter(SqliteSession session) throws SQLException {
         session.execute("PRAGMA synchronous = FULL");
         session.execute("PRAGMA foreign_keys = ON");
+        session.execute("PRAGMA secure_delete = FAST"); // or a damaged pointer could lead to a row's earlier version
         session.execute("PRAGMA trusted_schema = OFF");
         session.execute("PRAGMA journal_size_limit = " + MAX_IDLE_LOG_BYTES);
     }

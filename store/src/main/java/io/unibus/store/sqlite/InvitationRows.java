@@ -17,8 +17,9 @@ import java.util.function.Function;
 
 /** Reads and writes the table {@code invitations}. */
 final class InvitationRows {
-    private static final String RECORDS = "SELECT record FROM invitations";
+    private static final String RECORDS = "SELECT record, " + RecordTable.INVITATIONS.verdict() + " FROM invitations";
     static final String ALL = RECORDS + " ORDER BY id";
+    private static final String PUT = "INSERT OR REPLACE " + RecordTable.INVITATIONS.into("?1, NULLIF(?2, ''), ?3, ?4");
 
     private InvitationRows() {}
 
@@ -64,7 +65,7 @@ final class InvitationRows {
 
     static void put(SqliteSession session, RegisteredInvitation invitation) throws SQLException {
         session.update(
-                "INSERT OR REPLACE INTO invitations (id, inviter, expires_at, record) VALUES (?, NULLIF(?, ''), ?, ?)",
+                PUT,
                 invitation.id().value(),
                 invitation.inviter().map(Endpoint::nkey).orElse(""),
                 invitation.terms().expiresAt().toEpochMilli(),
@@ -77,6 +78,7 @@ final class InvitationRows {
     }
 
     static RegisteredInvitation invitation(ResultSet row) throws SQLException {
+        RecordTable.requireWhole(row);
         return RegisteredInvitation.fromJson(JsonObject.parse(row.getString(1).getBytes(StandardCharsets.UTF_8)));
     }
 }

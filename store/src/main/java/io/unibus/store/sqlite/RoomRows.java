@@ -42,16 +42,35 @@ import org.jspecify.annotations.Nullable;
 final class RoomRows {
     private static final String ROOM_COLUMNS =
             "SELECT room_id, subject, epoch, encrypted, owner, rekey_required, created_at, updated_at,"
-                    + " head_number, head_hash, history_seconds, history_bytes, queue, shard";
+                    + " head_number, head_hash, history_seconds, history_bytes, queue, shard, revision, "
+                    + RecordTable.ROOMS.verdict();
+    private static final String MEMBERS =
+            "SELECT endpoint, role, joined_at, room_id, " + RecordTable.MEMBERS.verdict() + " FROM members";
+    private static final String KEYS =
+            "SELECT room_id, epoch, endpoint, sealed_key, " + RecordTable.SEALED_KEYS.verdict() + " FROM sealed_keys";
+    private static final String LINKS = "SELECT link, " + RecordTable.LINKS.verdict() + " FROM links";
 
     static final String ALL_ROOMS = ROOM_COLUMNS + " FROM rooms ORDER BY room_id";
-    static final String ALL_MEMBERS =
-            "SELECT endpoint, role, joined_at, room_id FROM members ORDER BY room_id, endpoint";
-    static final String ALL_KEYS =
-            "SELECT room_id, epoch, endpoint, sealed_key FROM sealed_keys ORDER BY room_id, epoch, endpoint";
+    static final String ALL_MEMBERS = MEMBERS + " ORDER BY room_id, endpoint";
+    static final String ALL_KEYS = KEYS + " ORDER BY room_id, epoch, endpoint";
 
-    static final String ALL_LINKS = "SELECT link FROM links ORDER BY room_id, number";
-    static final String ALL_DELETED = "SELECT room_id, deleted_at FROM deleted_rooms ORDER BY room_id";
+    static final String ALL_LINKS = LINKS + " ORDER BY room_id, number";
+    static final String ALL_DELETED = "SELECT room_id, deleted_at, " + RecordTable.DELETED_ROOMS.verdict()
+            + " FROM deleted_rooms ORDER BY room_id";
+
+    private static final String OF_MEMBER =
+            "SELECT room_id, subject, epoch, encrypted, role, history_seconds, history_bytes, queue, joined_at, "
+                    + RecordTable.MEMBERS.verdictWith(RecordTable.ROOMS) + " FROM members JOIN rooms USING (room_id)"
+                    + " WHERE endpoint = ? AND room_id > ? ORDER BY room_id LIMIT ?";
+
+    private static final String INSERT_ROOM = "INSERT "
+            + RecordTable.ROOMS.into(
+                    "?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, NULLIF(?9, 0), NULLIF(?10, 0), ?11, NULLIF(?12, -1), 1, NULL, NULL");
+    private static final String INSERT_MEMBER = "INSERT " + RecordTable.MEMBERS.into("?1, ?2, ?3, ?4");
+    private static final String INSERT_KEY = "INSERT " + RecordTable.SEALED_KEYS.into("?1, ?2, ?3, ?4");
+    private static final String INSERT_LINK = "INSERT " + RecordTable.LINKS.into("?1, ?2, ?3");
+    private static final String INSERT_DELETED = "INSERT " + RecordTable.DELETED_ROOMS.into("?1, ?2");
+    private static final String SEAL_ROOM = RecordTable.ROOMS.sealWhere("room_id = ?");
 
     private static final long FIRST_REVISION = 1;
 
@@ -60,14 +79,13 @@ final class RoomRows {
     /** Returns a room with its members. Call this in a transaction, so that both have the same revision. */
     static Optional<RoomState> find(SqliteSession session, RoomId id) throws SQLException {
         Optional<Revised> room = session.first(
-                ROOM_COLUMNS + ", revision FROM rooms WHERE room_id = ?",
-                row -> new Revised(room(row), head(row, 9), shard(row), row.getLong(15)),
+                ROOM_COLUMNS + " FROM rooms WHERE room_id = ?",
+                row -> new Revised(room(row), head(row), shard(row), row.getLong(15)),
                 id.value());
         if (room.isEmpty()) {
             return Optional.empty();
         }
-        List<Member> members = session.list(
-                "SELECT endpoint, role, joined_at FROM members WHERE room_id = ?", RoomRows::member, id.value());
+        List<Member> members = session.list(MEMBERS + " WHERE room_id = ?", RoomRows::member, id.value());
         return Optional.of(RoomState.of(
                         room.get().room(),
                         room.get().revision(),
@@ -87,6 +105,10 @@ final class RoomRows {
                 "SELECT 1 FROM rooms WHERE subject = ?", room.subject().value())) {
             return Outcome.refused(new Rejection.SubjectTaken(room.subject()));
         }
+        RecordTable.ROOMS.requireNotHidden(session, "room_id", room.roomId().value());
+        RecordTable.ROOMS.requireNotHidden(session, "subject", room.subject().value());
+        RecordTable.DELETED_ROOMS.requireNotHidden(
+                session, "room_id", room.roomId().value());
         insertRoom(session, room, created.shard());
         insertMember(session, room.roomId(), created.owner());
         insertKeys(session, room, created.keys());
@@ -102,9 +124,7 @@ final class RoomRows {
     static void insertRoom(SqliteSession session, Room room, OptionalInt shard) throws SQLException {
         Optional<HistoryPolicy> history = room.policy().history();
         session.update(
-                "INSERT INTO rooms (room_id, subject, epoch, encrypted, owner, rekey_required, created_at, updated_at,"
-                        + " history_seconds, history_bytes, queue, shard, revision)"
-                        + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, NULLIF(?, 0), NULLIF(?, 0), ?, NULLIF(?, -1), 1)",
+                INSERT_ROOM,
                 room.roomId().value(),
                 room.subject().value(),
                 room.epoch().number(),
@@ -125,18 +145,18 @@ final class RoomRows {
      */
     static Optional<RoomState> commit(SqliteSession session, RoomChange change) throws SQLException {
         Room room = change.room();
-        int updated = session.update(
-                "UPDATE rooms SET revision = revision + 1, epoch = ?, owner = ?, rekey_required = ?, updated_at = ?"
-                        + " WHERE room_id = ? AND revision = ?",
+        if (!isAtRevision(session, change.before())) {
+            return Optional.empty();
+        }
+        session.update(
+                "UPDATE rooms SET revision = revision + 1, epoch = ?, owner = ?, rekey_required = ?, updated_at = ?,"
+                        + " checksum = NULL WHERE room_id = ?",
                 room.epoch().number(),
                 room.owner().nkey(),
                 flag(room.rekeyRequired()),
                 room.updatedAt().toEpochMilli(),
-                room.roomId().value(),
-                change.before().revision());
-        if (updated == 0) {
-            return Optional.empty();
-        }
+                room.roomId().value());
+        session.update(SEAL_ROOM, room.roomId().value());
         for (Endpoint endpoint : change.leaving()) {
             session.update(
                     "DELETE FROM members WHERE room_id = ? AND endpoint = ?",
@@ -152,10 +172,15 @@ final class RoomRows {
                 MillisPrecision.truncate(change).after(change.before().revision() + 1));
     }
 
+    private static boolean isAtRevision(SqliteSession session, RoomState room) throws SQLException {
+        return RecordTable.ROOMS.hasWhole(
+                session, "room_id = ? AND revision = ?", room.room().roomId().value(), room.revision());
+    }
+
     /** Deletes a room. Returns false, and writes nothing, if the room is no longer at the given revision. */
     static boolean delete(SqliteSession session, RoomState room, Instant at) throws SQLException {
         String id = room.room().roomId().value();
-        if (!session.exists("SELECT 1 FROM rooms WHERE room_id = ? AND revision = ?", id, room.revision())) {
+        if (!isAtRevision(session, room)) {
             return false;
         }
         for (String table : List.of("links", "sealed_keys", "members", "rooms")) {
@@ -167,21 +192,18 @@ final class RoomRows {
     }
 
     static void insertDeleted(SqliteSession session, SnapshotRecord.OfDeletedRoom deleted) throws SQLException {
-        session.update(
-                "INSERT INTO deleted_rooms (room_id, deleted_at) VALUES (?, ?)",
-                deleted.room().value(),
-                deleted.at().toEpochMilli());
+        session.update(INSERT_DELETED, deleted.room().value(), deleted.at().toEpochMilli());
     }
 
     static boolean isDeleted(SqliteSession session, RoomId room) throws SQLException {
-        return session.exists("SELECT 1 FROM deleted_rooms WHERE room_id = ?", room.value());
+        return RecordTable.DELETED_ROOMS.hasWhole(session, "room_id = ?", room.value());
     }
 
     static Optional<RoomKey> findKey(SqliteSession session, RoomId room, Epoch epoch, Endpoint endpoint)
             throws SQLException {
         return session.first(
-                "SELECT sealed_key FROM sealed_keys WHERE room_id = ? AND epoch = ? AND endpoint = ?",
-                row -> new RoomKey(room, epoch, endpoint, SealedKey.of(row.getBytes(1))),
+                KEYS + " WHERE room_id = ? AND epoch = ? AND endpoint = ?",
+                RoomRows::key,
                 room.value(),
                 epoch.number(),
                 endpoint.nkey());
@@ -198,9 +220,7 @@ final class RoomRows {
     static List<MemberRoom> ofMember(SqliteSession session, Endpoint endpoint, PageRequest<RoomId> page)
             throws SQLException {
         return session.list(
-                "SELECT room_id, subject, epoch, encrypted, role, history_seconds, history_bytes, queue, joined_at"
-                        + " FROM members JOIN rooms USING (room_id)"
-                        + " WHERE endpoint = ? AND room_id > ? ORDER BY room_id LIMIT ?",
+                OF_MEMBER,
                 RoomRows::memberRoom,
                 endpoint.nkey(),
                 page.after().map(RoomId::value).orElse(""),
@@ -219,7 +239,7 @@ final class RoomRows {
 
     static void insertMember(SqliteSession session, RoomId room, Member member) throws SQLException {
         session.update(
-                "INSERT INTO members (room_id, endpoint, role, joined_at) VALUES (?, ?, ?, ?)",
+                INSERT_MEMBER,
                 room.value(),
                 member.endpoint().nkey(),
                 member.role().toString(),
@@ -235,7 +255,7 @@ final class RoomRows {
 
     static void insertKey(SqliteSession session, RoomKey key) throws SQLException {
         session.update(
-                "INSERT INTO sealed_keys (room_id, epoch, endpoint, sealed_key) VALUES (?, ?, ?, ?)",
+                INSERT_KEY,
                 key.roomId().value(),
                 key.epoch().number(),
                 key.endpoint().nkey(),
@@ -243,6 +263,7 @@ final class RoomRows {
     }
 
     private static Room room(ResultSet row) throws SQLException {
+        RecordTable.requireWhole(row);
         return new Room(
                 new RoomId(row.getString(1)),
                 new Subject(row.getString(2)),
@@ -266,6 +287,7 @@ final class RoomRows {
     }
 
     private static Member member(ResultSet row) throws SQLException {
+        RecordTable.requireWhole(row);
         return new Member(
                 new Endpoint(row.getString(1)),
                 MemberRole.parse(row.getString(2)),
@@ -273,7 +295,7 @@ final class RoomRows {
     }
 
     static SnapshotRecord.OfRoom roomWithHead(ResultSet row) throws SQLException {
-        return new SnapshotRecord.OfRoom(room(row), head(row, 9), shard(row));
+        return new SnapshotRecord.OfRoom(room(row), head(row), shard(row));
     }
 
     private static OptionalInt shard(ResultSet row) throws SQLException {
@@ -282,11 +304,17 @@ final class RoomRows {
     }
 
     static SnapshotRecord.OfDeletedRoom deletedRoom(ResultSet row) throws SQLException {
+        RecordTable.requireWhole(row);
         return new SnapshotRecord.OfDeletedRoom(new RoomId(row.getString(1)), Instant.ofEpochMilli(row.getLong(2)));
     }
 
     static SnapshotRecord.OfLink link(ResultSet row) throws SQLException {
-        return new SnapshotRecord.OfLink(RoomLink.parse(row.getBytes(1)));
+        return new SnapshotRecord.OfLink(RoomLink.parse(linkBytes(row)));
+    }
+
+    private static byte[] linkBytes(ResultSet row) throws SQLException {
+        RecordTable.requireWhole(row);
+        return row.getBytes(1);
     }
 
     static SnapshotRecord.OfMember memberOfRoom(ResultSet row) throws SQLException {
@@ -294,6 +322,7 @@ final class RoomRows {
     }
 
     static RoomKey key(ResultSet row) throws SQLException {
+        RecordTable.requireWhole(row);
         return new RoomKey(
                 new RoomId(row.getString(1)),
                 new Epoch(row.getLong(2)),
@@ -302,6 +331,7 @@ final class RoomRows {
     }
 
     private static MemberRoom memberRoom(ResultSet row) throws SQLException {
+        RecordTable.requireWhole(row);
         return new MemberRoom(
                 new RoomId(row.getString(1)),
                 new Subject(row.getString(2)),
@@ -320,34 +350,31 @@ final class RoomRows {
     }
 
     static void insertLink(SqliteSession session, RoomLink link) throws SQLException {
-        session.update(
-                "INSERT INTO links (room_id, number, link) VALUES (?, ?, ?)",
-                link.content().room().value(),
-                link.number(),
-                link.bytes());
+        session.update(INSERT_LINK, link.content().room().value(), link.number(), link.bytes());
     }
 
     static void setHead(SqliteSession session, RoomId room, ChainHead head) throws SQLException {
         session.update(
-                "UPDATE rooms SET head_number = ?, head_hash = ? WHERE room_id = ?",
+                "UPDATE rooms SET head_number = ?, head_hash = ?, checksum = NULL WHERE room_id = ?",
                 head.number(),
                 head.hash().bytes(),
                 room.value());
+        session.update(SEAL_ROOM, room.value());
     }
 
     /** Returns a page of links. Call this in a transaction, so that head and links are consistent. */
     static List<RoomLink> links(SqliteSession session, RoomId room, long from, int limit) throws SQLException {
         Optional<ChainHead> head = session.first(
-                        "SELECT head_number, head_hash FROM rooms WHERE room_id = ?", row -> head(row, 1), room.value())
-                .flatMap(found -> found);
+                        ROOM_COLUMNS + " FROM rooms WHERE room_id = ?", RoomRows::roomWithHead, room.value())
+                .flatMap(SnapshotRecord.OfRoom::head);
         return head.isPresent() ? links(session, new LinkPage(room, head.get(), from, limit), room) : List.of();
     }
 
     private static List<RoomLink> links(SqliteSession session, LinkPage page, RoomId room) throws SQLException {
         // Reads row by row, because the page may reach its limit of bytes long before its limit of links.
         SqliteSession.Cursor<byte[]> rows = session.cursor(
-                "SELECT link FROM links WHERE room_id = ? AND number >= ? ORDER BY number",
-                row -> row.getBytes(1),
+                LINKS + " WHERE room_id = ? AND number >= ? ORDER BY number",
+                RoomRows::linkBytes,
                 room.value(),
                 page.next());
         try {
@@ -360,10 +387,9 @@ final class RoomRows {
         return page.links();
     }
 
-    /** @param column the column with the number, which is followed by the column with the hash */
-    private static Optional<ChainHead> head(ResultSet row, int column) throws SQLException {
-        byte @Nullable [] hash = row.getBytes(column + 1);
-        return hash == null ? Optional.empty() : Optional.of(new ChainHead(row.getLong(column), ChainDigest.of(hash)));
+    private static Optional<ChainHead> head(ResultSet row) throws SQLException {
+        byte @Nullable [] hash = row.getBytes(10);
+        return hash == null ? Optional.empty() : Optional.of(new ChainHead(row.getLong(9), ChainDigest.of(hash)));
     }
 
     private static int flag(boolean value) {

@@ -132,6 +132,21 @@ final class SqliteErrors {
         return code == IOERR || code == ERROR;
     }
 
+    /** Returns an error like those of SQLite for damage that it does not notice itself. */
+    static SQLException damage(String how) {
+        return new SQLiteException(printable(how), SQLiteErrorCode.SQLITE_CORRUPT);
+    }
+
+    /** Returns a text in one line and without control characters, which a damaged key may have. */
+    static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", " ");
+    }
+
+    /** Returns whether a query that works on every whole store failed because of the file or its disk. */
+    static boolean isDamage(SQLException e) {
+        return isAboutContent(e) || (primaryCode(e) == IOERR && !isDiskFull(e));
+    }
+
     static boolean isBusy(SQLException e) {
         int code = primaryCode(e);
         return code == BUSY || code == LOCKED;

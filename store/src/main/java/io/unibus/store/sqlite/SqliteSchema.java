@@ -3,7 +3,9 @@ package io.unibus.store.sqlite;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -223,6 +225,17 @@ final class SqliteSchema {
             "ALTER TABLE rooms ADD COLUMN shard INTEGER CHECK (shard >= 0)",
             "CREATE INDEX histories_by_shard ON rooms (shard, room_id) WHERE history_seconds IS NOT NULL");
 
+    /** The checksums of rows; see {@link RecordTable}. Those of sealed keys and links are all that may change in them. */
+    private static final List<String> CHECKSUMS = Stream.of(
+                    Stream.of("DROP TRIGGER sealed_keys_never_change", """
+            CREATE TRIGGER sealed_keys_never_change BEFORE UPDATE OF room_id, epoch, endpoint, sealed_key ON sealed_keys
+            BEGIN SELECT RAISE(ABORT, 'a sealed key never changes'); END""", "DROP TRIGGER links_never_change", """
+            CREATE TRIGGER links_never_change BEFORE UPDATE OF room_id, number, link ON links
+            BEGIN SELECT RAISE(ABORT, 'a link never changes'); END"""),
+                    Stream.of(RecordTable.values()).flatMap(table -> table.migration().stream()))
+            .flatMap(statements -> statements)
+            .toList();
+
     private static final List<List<String>> MIGRATIONS = List.of(
             TABLES,
             Stream.concat(CHANGES.stream(), INSERTIONS.values().stream()).toList(),
@@ -231,7 +244,8 @@ final class SqliteSchema {
             DELETED_ROOMS,
             FOLDED_HANDLES,
             INVITATIONS,
-            QUEUES_AND_SHARDS);
+            QUEUES_AND_SHARDS,
+            CHECKSUMS);
 
     private SqliteSchema() {}
 
@@ -281,27 +295,31 @@ final class SqliteSchema {
      * transaction of the query, since a node may upgrade the schema at any other time.
      */
     static String asCurrent(SqliteSession session) throws SQLException {
-        List<List<String>> pending =
-                MIGRATIONS.stream().skip(session.number("PRAGMA user_version")).toList();
-        StringBuilder roomColumns = new StringBuilder("*");
-        StringBuilder tables = new StringBuilder();
-        if (pending.contains(LINKS)) {
-            roomColumns.append(", NULL AS head_number, NULL AS head_hash");
-            tables.append(", links (room_id, number, link) AS (SELECT NULL, NULL, NULL WHERE false)");
+        if (hasChecksums(session)) {
+            return "";
         }
-        if (pending.contains(HISTORIES)) {
-            roomColumns.append(", NULL AS history_seconds, NULL AS history_bytes");
+        StringJoiner tables = new StringJoiner(", ", "WITH ", " ");
+        for (RecordTable table : RecordTable.values()) {
+            List<String> present =
+                    session.list("SELECT name FROM pragma_table_info(?)", row -> row.getString(1), table.table());
+            String columns = Stream.of((table.columns() + ", checksum").split(", "))
+                    .map(column -> present.contains(column) ? column : "NULL AS " + column)
+                    .collect(Collectors.joining(", "));
+            String source = present.isEmpty() ? " WHERE false" : " FROM main." + table.table();
+            tables.add(table.table() + " AS NOT MATERIALIZED (SELECT " + columns + source + ")");
         }
-        if (pending.contains(DELETED_ROOMS)) {
-            tables.append(", deleted_rooms (room_id, deleted_at) AS (SELECT NULL, NULL WHERE false)");
-        }
-        if (pending.contains(INVITATIONS)) {
-            tables.append(", invitations (id, record) AS (SELECT NULL, NULL WHERE false)");
-        }
-        if (!hasColumn(session, "rooms", "queue")) {
-            roomColumns.append(", NULL AS queue, NULL AS shard");
-        }
-        return "WITH rooms AS (SELECT " + roomColumns + " FROM main.rooms)" + tables + " ";
+        return tables.toString();
+    }
+
+    /** Returns whether the file holds a store that this program can read. */
+    static boolean isKnown(SqliteSession session) throws SQLException {
+        long version = session.number("PRAGMA user_version");
+        return session.number("PRAGMA application_id") == APPLICATION_ID && version > 0 && version <= newestVersion();
+    }
+
+    /** Asks the tables and not the version, which may be damaged or reset. One damaged table does not mislead it. */
+    static boolean hasChecksums(SqliteSession session) throws SQLException {
+        return hasColumn(session, "users", "checksum") || hasColumn(session, "rooms", "checksum");
     }
 
     private static boolean hasColumn(SqliteSession session, String table, String column) throws SQLException {
@@ -371,8 +389,12 @@ final class SqliteSchema {
         List<String> migration = MIGRATIONS.get(version);
         // A unibus 0.0 that ran during the upgrade may have reset the version afterwards.
         boolean applied = (migration.equals(FOLDED_HANDLES) && hasColumn(session, "users", "folded_handle"))
-                || (migration.equals(QUEUES_AND_SHARDS) && hasColumn(session, "rooms", "queue"));
+                || (migration.equals(QUEUES_AND_SHARDS) && hasColumn(session, "rooms", "queue"))
+                || (migration.equals(CHECKSUMS) && hasChecksums(session));
         if (!applied) {
+            if (migration.equals(CHECKSUMS)) {
+                UserRows.foldHandles(session); // afterwards, it would clear the checksums
+            }
             for (String statement : migration) {
                 session.execute(statement);
             }

@@ -10,12 +10,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.sqlite.ProgressHandler;
 import org.sqlite.SQLiteConnection;
 
 /** A connection with its prepared statements. Used by one thread at a time, except for {@link #interrupt}. */
 final class SqliteSession {
     /** The value before the first read; real versions are not negative. */
     private static final long NO_VERSION = -1;
+    /** The number of SQLite's instructions after which {@link #stopWhenInterrupted} looks at the thread. */
+    private static final int STEPS_BETWEEN_LOOKS = 1_000;
 
     private final SQLiteConnection connection;
     private final Map<String, PreparedStatement> statements = new HashMap<>();
@@ -120,6 +123,16 @@ final class SqliteSession {
         } catch (SQLException e) {
             // The connection is closed, so nothing is running.
         }
+    }
+
+    /** Makes statements fail when the thread that runs them is interrupted. */
+    void stopWhenInterrupted() throws SQLException {
+        ProgressHandler.setHandler(connection, STEPS_BETWEEN_LOOKS, new ProgressHandler() {
+            @Override
+            protected int progress() {
+                return Thread.currentThread().isInterrupted() ? 1 : 0;
+            }
+        });
     }
 
     /** Rolls back an open transaction and closes the connection. Never throws. */

@@ -40,22 +40,26 @@ public final class SqliteUserLookup implements UserLookup {
 
     @Override
     public Optional<User> findUser(Endpoint endpoint) {
-        return read(() -> UserRows.find(session, endpoint));
+        return read(() -> session.first(asCurrent() + UserRows.ONE, UserRows::user, endpoint.nkey()));
     }
 
     @Override
     public List<User> users() {
-        return read(() -> UserRows.all(session));
+        return read(() -> session.list(asCurrent() + UserRows.ALL, UserRows::user));
     }
 
     @Override
     public List<User> usersNamed(Handle handle) {
-        return read(() -> UserRows.scanForNamed(session, handle));
+        return read(() -> UserRows.scanForNamed(session, asCurrent(), handle));
     }
 
     @Override
     public void close() {
         session.close();
+    }
+
+    private String asCurrent() throws SQLException {
+        return SqliteSchema.asCurrent(session);
     }
 
     private <T> T read(Query<T> query) {

@@ -18,15 +18,20 @@ import java.util.Optional;
 
 /** Reads and writes the table {@code users}. */
 final class UserRows {
-    private static final String COLUMNS = "SELECT endpoint, handle, role, status, created_at, updated_at FROM users";
+    private static final String COLUMNS = "SELECT endpoint, handle, role, status, created_at, updated_at, "
+            + RecordTable.USERS.verdict() + " FROM users";
+    static final String ONE = COLUMNS + " WHERE endpoint = ?";
     static final String ALL = COLUMNS + " ORDER BY endpoint";
 
     private static final String ACTIVE_ADMINS = "FROM users WHERE role = 'admin' AND status = 'active'";
 
+    private static final String INSERT = "INSERT " + RecordTable.USERS.into("?1, ?2, ?3, ?4, ?5, ?6, ?7");
+    private static final String SEAL = RecordTable.USERS.sealWhere("endpoint = ?");
+
     private UserRows() {}
 
     static Optional<User> find(SqliteSession session, Endpoint endpoint) throws SQLException {
-        return session.first(COLUMNS + " WHERE endpoint = ?", UserRows::user, endpoint.nkey());
+        return session.first(ONE, UserRows::user, endpoint.nkey());
     }
 
     static List<User> all(SqliteSession session) throws SQLException {
@@ -45,10 +50,14 @@ final class UserRows {
         return session.list(COLUMNS + " WHERE folded_handle = ? ORDER BY endpoint", UserRows::user, handle.folded());
     }
 
-    /** Finds the same as {@link #named} without the column of folded handles, which older schemas do not have. */
-    static List<User> scanForNamed(SqliteSession session, Handle handle) throws SQLException {
+    /**
+     * Finds the same as {@link #named} without the column of folded handles, which older schemas do not have.
+     *
+     * @param asCurrent see {@link SqliteSchema#asCurrent}
+     */
+    static List<User> scanForNamed(SqliteSession session, String asCurrent, Handle handle) throws SQLException {
         List<User> found = new ArrayList<>();
-        SqliteSession.Cursor<User> users = session.cursor(ALL, UserRows::user);
+        SqliteSession.Cursor<User> users = session.cursor(asCurrent + ALL, UserRows::user);
         try {
             for (Optional<User> user = users.next(); user.isPresent(); user = users.next()) {
                 user.filter(each -> each.handle().folded().equals(handle.folded()))
@@ -76,6 +85,7 @@ final class UserRows {
         if (find(session, user.endpoint()).isPresent()) {
             return Outcome.refused(new Rejection.UserExists(user.endpoint()));
         }
+        RecordTable.USERS.requireNotHidden(session, "endpoint", user.endpoint().nkey());
         Optional<Rejection> taken = takenByAnother(session, user.handle(), user.endpoint());
         if (taken.isPresent()) {
             return Outcome.refused(taken.get());
@@ -86,6 +96,7 @@ final class UserRows {
 
     private static Optional<Rejection> takenByAnother(SqliteSession session, Handle handle, Endpoint endpoint)
             throws SQLException {
+        RecordTable.USERS.requireNotHidden(session, "folded_handle", handle.folded());
         return named(session, handle).stream()
                 .map(User::endpoint)
                 .filter(holder -> !holder.equals(endpoint))
@@ -109,19 +120,19 @@ final class UserRows {
         }
         User renamed = user.renamed(handle, at);
         session.update(
-                "UPDATE users SET handle = ?, folded_handle = ?, updated_at = ? WHERE endpoint = ?",
+                "UPDATE users SET handle = ?, folded_handle = ?, updated_at = ?, checksum = NULL WHERE endpoint = ?",
                 renamed.handle().value(),
                 renamed.handle().folded(),
                 renamed.updatedAt().toEpochMilli(),
                 endpoint.nkey());
+        session.update(SEAL, endpoint.nkey());
         return Outcome.done(find(session, endpoint).orElseThrow());
     }
 
     /** Inserts a user without checking whether the handle is taken. */
     static void insert(SqliteSession session, User user) throws SQLException {
         session.update(
-                "INSERT INTO users (endpoint, handle, folded_handle, role, status, created_at, updated_at)"
-                        + " VALUES (?, ?, ?, ?, ?, ?, ?)",
+                INSERT,
                 user.endpoint().nkey(),
                 user.handle().value(),
                 user.handle().folded(),
@@ -145,10 +156,11 @@ final class UserRows {
         }
         User revoked = user.revoked(at);
         session.update(
-                "UPDATE users SET status = ?, updated_at = ? WHERE endpoint = ?",
+                "UPDATE users SET status = ?, updated_at = ?, checksum = NULL WHERE endpoint = ?",
                 revoked.status().toString(),
                 revoked.updatedAt().toEpochMilli(),
                 endpoint.nkey());
+        session.update(SEAL, endpoint.nkey());
         return Outcome.done(find(session, endpoint).orElseThrow());
     }
 
@@ -156,9 +168,10 @@ final class UserRows {
         Outcome<User> outcome = UserPromotion.decide(endpoint, find(session, endpoint), at);
         if (outcome instanceof Outcome.Done<User>) {
             session.update(
-                    "UPDATE users SET role = 'admin', updated_at = ? WHERE endpoint = ? AND role <> 'admin'",
+                    "UPDATE users SET role = 'admin', updated_at = ?, checksum = NULL WHERE endpoint = ? AND role <> 'admin'",
                     at.toEpochMilli(),
                     endpoint.nkey());
+            session.update(SEAL, endpoint.nkey());
         }
         return outcome;
     }
@@ -182,6 +195,7 @@ final class UserRows {
     }
 
     static User user(ResultSet row) throws SQLException {
+        RecordTable.requireWhole(row);
         return new User(
                 new Endpoint(row.getString(1)),
                 new Handle(row.getString(2)),

@@ -13,11 +13,24 @@ import java.util.List;
 final class EarlierSchema {
     private EarlierSchema() {}
 
+    /** Converts a database to the last version of the schema without checksums. */
+    static void takeBackToTheEighth(Path file) throws SQLException {
+        try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+                Statement statement = connection.createStatement()) {
+            for (RecordTable table : RecordTable.values()) {
+                statement.execute("DROP TRIGGER " + table.table() + "_edited");
+                statement.execute("ALTER TABLE " + table.table() + " DROP COLUMN checksum");
+            }
+            statement.execute("PRAGMA user_version = 8");
+        }
+    }
+
     /**
      * Converts a database to the second version of the schema. Deletes links, histories and tombstones of rooms, which
      * that version does not have.
      */
     static void takeBackToTheSecond(Path file) throws SQLException {
+        takeBackToTheEighth(file);
         try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file);
                 Statement statement = connection.createStatement()) {
             statement.execute("DROP INDEX histories_by_shard");

@@ -62,7 +62,7 @@ final class SqliteChangesTest {
                     "UPDATE users SET status = 'revoked', role = 'admin' WHERE endpoint = '" + endpoint(3) + "'",
                     "DELETE FROM users WHERE endpoint = '" + endpoint(3) + "'",
                     "UPDATE users SET endpoint = '" + endpoint(4) + "' WHERE endpoint = '" + endpoint(2) + "'",
-                    "INSERT INTO users VALUES ('" + endpoint(5) + "', 'five', 'member', 'revoked', 0, 0, NULL)");
+                    "INSERT INTO users VALUES ('" + endpoint(5) + "', 'five', 'member', 'revoked', 0, 0, NULL, NULL)");
             recorder.awaitUsers(
                     "user-changed 2 admin",
                     "user-changed 1 admin",
@@ -112,7 +112,7 @@ final class SqliteChangesTest {
     void unreadableChangeIsSkipped() throws SQLException {
         try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
             store.addChangeListener(recorder, ChangePosition.NONE);
-            sql("INSERT INTO users VALUES ('" + "x".repeat(56) + "', 'five', 'member', 'active', 0, 0, NULL)");
+            sql("INSERT INTO users VALUES ('" + "x".repeat(56) + "', 'five', 'member', 'active', 0, 0, NULL, NULL)");
             done(store.addUser(member(endpoint(1))));
             recorder.awaitUsers("user-added 1 member");
             assertThat(recorder.changes()).extracting(StoreChange::revision).containsExactly(2L);
@@ -126,7 +126,7 @@ final class SqliteChangesTest {
             recorder.forget();
             sql(
                     "BEGIN",
-                    "INSERT INTO users VALUES ('" + endpoint(1) + "', 'one', 'member', 'active', 0, 0, NULL)",
+                    "INSERT INTO users VALUES ('" + endpoint(1) + "', 'one', 'member', 'active', 0, 0, NULL, NULL)",
                     "ROLLBACK");
             done(store.addUser(member(endpoint(2))));
             recorder.awaitUsers("user-added 2 member");
@@ -141,7 +141,7 @@ final class SqliteChangesTest {
             done(store.addUser(member(endpoint(1))));
             sql("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < "
                     + (SqliteSchema.MIN_CHANGES_KEPT + more) + ") INSERT INTO users SELECT substr('" + endpoint(2)
-                    + "', 1, 51) || printf('%05d', i), 'many', 'member', 'active', 0, 0, NULL FROM n");
+                    + "', 1, 51) || printf('%05d', i), 'many', 'member', 'active', 0, 0, NULL, NULL FROM n");
             long kept = number("SELECT count(*) FROM changes");
             assertThat(kept).isBetween((long) SqliteSchema.MIN_CHANGES_KEPT, SqliteSchema.MIN_CHANGES_KEPT + 500L);
 

@@ -494,7 +494,7 @@ final class SqliteStoreTest {
             assertThatThrownBy(() -> store.writer().write(session -> {
                         UserRows.add(session, member(endpoint(1)));
                         return session.update(
-                                "INSERT INTO members VALUES ('no-room', ?, 'owner', 0)",
+                                "INSERT INTO members VALUES ('no-room', ?, 'owner', 0, NULL)",
                                 endpoint(1).nkey());
                     }))
                     .isInstanceOf(StoreException.class);
