@@ -387,10 +387,10 @@ final class SqliteSchema {
             return; // another process has upgraded the schema
         }
         List<String> migration = MIGRATIONS.get(version);
-        // A unibus 0.0 that ran during the upgrade may have reset the version afterwards.
+        // A unibus 0.0 that ran during the upgrade may have reset the version afterwards, and so may a flipped bit.
         boolean applied = (migration.equals(FOLDED_HANDLES) && hasColumn(session, "users", "folded_handle"))
                 || (migration.equals(QUEUES_AND_SHARDS) && hasColumn(session, "rooms", "queue"))
-                || (migration.equals(CHECKSUMS) && hasChecksums(session));
+                || (version <= MIGRATIONS.indexOf(CHECKSUMS) && hasChecksums(session));
         if (!applied) {
             if (migration.equals(CHECKSUMS)) {
                 UserRows.foldHandles(session); // afterwards, it would clear the checksums

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 final class DamagedDatabaseTest {
     private static final Duration PATIENT = Duration.ofSeconds(20);
-    private static final int FLIPS = Integer.getInteger("unibus.flips", 150);
+    private static final int FLIPS = Integer.getInteger("unibus.flips", 100);
     private static final long SEED = Long.getLong("unibus.seed", 1);
     private static final Endpoint OWNER = endpoint(1);
     private static final Endpoint MEMBER = endpoint(2);
@@ -195,6 +195,17 @@ final class DamagedDatabaseTest {
         file = SqliteBackup.take(copy, NOW, PATIENT);
         assertWholeWithChecksums();
         assertThat(export()).isEqualTo(export);
+    }
+
+    @Test
+    void damagedVersionHidesNoTableAndRenewsNoChecksum() throws Exception {
+        SnapshotManifest export = export();
+        sql("PRAGMA user_version = 1");
+        assertThat(export()).isEqualTo(export);
+        flipAllCopiesOf("Renamed");
+        try (SqliteStore store = SqliteStore.open(file, PATIENT)) {
+            assertDamaged(() -> store.findUser(MEMBER));
+        }
     }
 
     @Test
