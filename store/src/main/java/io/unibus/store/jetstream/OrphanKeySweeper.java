@@ -79,7 +79,7 @@ final class OrphanKeySweeper {
      */
     private record Suspect(KeySet set, long revision) {}
 
-    /** What the view has under the key of a room: the revision of a delete marker, or a record. */
+    /** The view's entry under the key of a room: the revision of a delete marker, or a record. */
     private record Basis(long marker, Optional<RoomRecord> room) {}
 
     private enum KeySetState {

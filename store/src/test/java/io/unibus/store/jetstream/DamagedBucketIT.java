@@ -139,6 +139,15 @@ final class DamagedBucketIT {
         }
     }
 
+    @Test
+    void exportFailsWhenDamageBecomesKnownAfterItBegan() {
+        lead(1);
+        Set<String> asked = new CopyOnWriteArraySet<>();
+        assertThatThrownBy(() -> exported(stream -> asked.add(stream) ? Set.of() : Set.of("n0")))
+                .isInstanceOf(StoreUnavailableException.class)
+                .hasMessageContaining("found while it was read");
+    }
+
     private static void assertDamaged(ThrowingCallable call) {
         assertThatThrownBy(call).isInstanceOf(StoreUnavailableException.class).hasMessageContaining("is damaged on n0");
     }

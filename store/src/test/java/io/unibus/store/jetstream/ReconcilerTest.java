@@ -135,6 +135,21 @@ final class ReconcilerTest {
     }
 
     @Test
+    void keysOfAPastEpochWhoseRecordIsLostAreKept() {
+        RoomState state = done(store.createRoom(encryptedRoom(ROOM, ALICE)));
+        assertThat(store.commit(rekey(state, "a", List.of(), NOW))).isPresent();
+        client.delete(Bucket.ROOM_KEYS, BucketKeys.pastEpoch(ROOM, Epoch.FIRST), Precondition.NOTHING)
+                .join();
+        List<String> keys = List.copyOf(buckets.records(Bucket.ROOM_KEYS).keySet());
+
+        store.reconciler().run();
+        stores.putForward(InMemoryStores.GRACE);
+        store.reconciler().run();
+
+        assertThat(buckets.records(Bucket.ROOM_KEYS)).hasSize(2).containsOnlyKeys(keys);
+    }
+
+    @Test
     void keysOfACreationThatDiedAreClearedAwayAndTheCreationNeverComes() {
         JetStreamStore sweeper = stores.open();
         writes.plan(0, BucketKeys.room(ROOM)::equals, FaultyWrites.Fault.STALL);

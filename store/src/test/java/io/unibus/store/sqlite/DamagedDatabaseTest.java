@@ -88,9 +88,11 @@ final class DamagedDatabaseTest {
             RoomState room = done(store.createRoom(linked(encryptedRoom(ROOM, OWNER))));
             room = store.commit(linked(invitation(room, MEMBER, MemberRole.MEMBER, NOW)))
                     .orElseThrow();
-            store.commit(linked(rekey(room, "owner", List.of(), NOW))).orElseThrow();
+            assertThat(store.commit(linked(rekey(room, "owner", List.of(), NOW))))
+                    .isPresent();
             room = done(store.createRoom(openRoom(new RoomId("lobby"), MEMBER)));
-            store.commit(invitation(room, OWNER, MemberRole.MEMBER, NOW)).orElseThrow();
+            assertThat(store.commit(invitation(room, OWNER, MemberRole.MEMBER, NOW)))
+                    .isPresent();
             store.deleteRoom(done(store.createRoom(openRoom(DELETED, OWNER))), NOW);
             add(store, registered(1, Optional.of(OWNER)));
         }
