@@ -514,6 +514,13 @@ paths:
       summary: List the checkpoints of a queue
       description: |
         For its members. The log has every frame after each listed checkpoint. The list is never stale, and has at most 32 entries.
+      parameters:
+        - name: salvage
+          in: query
+          description: |
+            With `true`, a damaged queue lists the checkpoints that it still has, instead of `queue-damaged`. They may be incomplete,
+            and the log may lack frames after them. Where the uploader is not known any more, the name has the caller.
+          schema: { type: boolean, default: false }
       responses:
         "200":
           description: The checkpoints, by ascending position.
@@ -2796,14 +2803,15 @@ components:
     QueueConflict:
       description: |
         `room-not-a-queue`: the room is of another kind. `checkpoint-stale`: the log does not have the frame that the manifest names.
-        `upload-dropped`: earlier parts are missing, so begin a new upload.
+        `upload-dropped`: earlier parts are missing, so begin a new upload. `queue-damaged`: the queue has lost frames, its list of
+        checkpoints, or the part that was asked for. This is permanent.
       content:
         application/problem+json:
           schema:
             title: QueueConflictProblem
             allOf:
               - $ref: "#/components/schemas/Problem"
-              - properties: { code: { enum: [room-not-a-queue, checkpoint-stale, upload-dropped] } }
+              - properties: { code: { enum: [room-not-a-queue, checkpoint-stale, upload-dropped, queue-damaged] } }
     QueueUnavailable:
       description: |
         The queue cannot be reached now. Every request may be repeated. `history-unavailable`, `busy`, `quorum-unconfirmed`,

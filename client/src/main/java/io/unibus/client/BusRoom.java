@@ -12,6 +12,7 @@ import io.unibus.client.file.RoomFiles;
 import io.unibus.client.internal.room.JoinedRoom;
 import io.unibus.client.internal.room.OperationPolicy;
 import io.unibus.client.job.JobQueue;
+import io.unibus.client.job.JobSalvage;
 import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.Member;
@@ -223,6 +224,16 @@ public final class BusRoom {
      */
     public JobQueue jobs() {
         return operations.jobs(room);
+    }
+
+    /**
+     * Reads what is left of a damaged queue, and changes nothing. The error {@code queue-damaged} ends a room, so get it from the
+     * client again, and do not call {@link #jobs} on it.
+     *
+     * @throws ProblemException {@code room-not-a-queue}
+     */
+    public JobSalvage salvageJobs() {
+        return room.salvageJobs();
     }
 
     /**

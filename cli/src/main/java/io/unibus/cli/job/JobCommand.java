@@ -24,6 +24,7 @@ import picocli.CommandLine.Command;
             JobSchedulesCommand.class,
             JobUnscheduleCommand.class,
             JobStatsCommand.class,
+            JobSalvageCommand.class,
             JobStepCommand.class,
             AttemptCommand.Sleep.class,
             AttemptCommand.Progress.class,

@@ -22,8 +22,7 @@ import java.util.function.Predicate;
 /** Prints the events of a client other than messages, such as refused frames, on standard error. */
 public final class StderrNotices implements ClientListener {
     private final PrintWriter err;
-    private volatile BiConsumer<RoomId, RuntimeException> onEnd =
-            (room, reason) -> tell(String.valueOf(reason.getMessage()));
+    private volatile BiConsumer<RoomId, RuntimeException> onEnd = this::tellEnd;
     private volatile Predicate<String> isNew = event -> true;
 
     public StderrNotices(PrintWriter err) {
@@ -33,6 +32,13 @@ public final class StderrNotices implements ClientListener {
     /** Calls a handler when a room is no longer used, instead of printing the reason. */
     public void onEnd(BiConsumer<RoomId, RuntimeException> handler) {
         onEnd = handler;
+    }
+
+    private void tellEnd(RoomId room, RuntimeException reason) {
+        // A command that has met a damaged queue fails with this reason.
+        if (!(reason instanceof ProblemException problem && problem.hasCode("queue-damaged"))) {
+            tell(String.valueOf(reason.getMessage()));
+        }
     }
 
     /** Prints no line twice from now on, for a command that reads the same frames twice. */

@@ -20,6 +20,7 @@ import java.util.Set;
  *
  * <p>Methods that need the room's history wait until they have read it, and throw {@link UnreachableException} when no node
  * answers. Those that need a queue throw a {@link ProblemException} with {@code room-not-a-queue} in a room with history.
+ * If a queue has lost records for good, its room ends with the code {@code queue-damaged}: see {@link JobSalvage}.
  */
 public interface JobQueue {
     /** Submits text, like {@link #submit(JobRequest)}. */

@@ -41,6 +41,9 @@ public final class KeyedStream {
     private static final int NOT_FOUND = 404;
     private static final int CHANGES_AT_ONCE = 256;
 
+    /** The number of answers in a row that must fail at a value before it counts as damaged. */
+    private static final int UNREADABLE_ASKS = 24;
+
     private static final int PUTS_AT_ONCE = 128;
     /** Purges wait in one queue with all other requests to JetStream, also those of the control plane. */
     private static final int PURGES_AT_ONCE = 8;
@@ -136,7 +139,10 @@ public final class KeyedStream {
         return end == NOT_FOUND;
     }
 
-    /** Returns the values of those keys that have one; empty if several have more than {@link #PAGE_BYTES} together. */
+    /**
+     * Returns the values of those keys that have one; empty if several have more than {@link #PAGE_BYTES} together, or one of several
+     * is damaged. A damaged value that is asked for alone is absent.
+     */
     public Optional<Map<String, StreamRecord>> get(List<String> keys, Freshness freshness) {
         long barrier = freshness == Freshness.CONFIRMED ? writeBarrier() : 0;
         Stream<String> extra = barrier == 0 ? Stream.of() : Stream.of(BARRIER);
@@ -144,7 +150,17 @@ public final class KeyedStream {
                 Stream.concat(keys.stream(), extra).map(prefix::concat).toList();
         MessageQuery query = MessageQuery.lastOfEach(subjects).maxBytes(PAGE_BYTES);
         return exchange(replies -> {
-            Optional<Map<String, StreamRecord>> values = collect(DirectGet.send(replies, name, query));
+            Optional<Map<String, StreamRecord>> values;
+            for (int asks = 1; ; asks++) {
+                DirectGet batch = DirectGet.send(replies, name, query);
+                values = collect(batch);
+                if (values.isPresent() || !isUnreadable(batch.end())) {
+                    break;
+                }
+                if (asks == UNREADABLE_ASKS) {
+                    return keys.size() == 1 ? Optional.of(Map.of()) : Optional.empty();
+                }
+            }
             if (barrier > 0 && values.isPresent()) {
                 StreamRecord seen = values.get().remove(BARRIER);
                 if (seen == null || seen.sequence() < barrier) {
@@ -176,10 +192,15 @@ public final class KeyedStream {
         }
         long bytes =
                 values.values().stream().mapToLong(value -> value.data().length).sum();
-        if (end.getCode() == END_OF_BATCH && bytes > PAGE_BYTES / 2) {
+        if (isUnreadable(end) || (end.getCode() == END_OF_BATCH && bytes > PAGE_BYTES / 2)) {
             return Optional.empty();
         }
         throw new IOException(name + " cannot be read: " + end.getMessage());
+    }
+
+    /** Returns whether a batch has ended at a value that the replica lists but cannot load: it was just replaced, or is damaged. */
+    private static boolean isUnreadable(Status end) {
+        return end.getCode() == NOT_FOUND && end.getMessage().equals("Message Not Found");
     }
 
     private String keyOf(String subject) {

@@ -47,7 +47,16 @@ public final class HttpQueueStorage implements QueueStorage {
 
     @Override
     public List<StoredCheckpoint> checkpoints() {
-        byte[] answer = http.get(path + "/checkpoints");
+        return list("");
+    }
+
+    @Override
+    public List<StoredCheckpoint> remainingCheckpoints() {
+        return list("?salvage=true");
+    }
+
+    private List<StoredCheckpoint> list(String query) {
+        byte[] answer = http.get(path + "/checkpoints" + query);
         return parsing(() -> JsonObject.parseAnswer(answer).strings("checkpoints").stream()
                 .map(StoredCheckpoint::parse)
                 .toList());

@@ -14,13 +14,25 @@ public interface QueueStorage {
     /** The most positions in one call of {@link #frames}. */
     int MAX_FRAMES = 128;
 
+    /** The code that says that a queue has lost a record for good. */
+    String DAMAGED = "queue-damaged";
+
     /**
      * Returns the checkpoints after which the log has every frame, by ascending position. Once the log was trimmed, the first of
      * them is at the position before its oldest frame.
+     *
+     * @throws ProblemException {@link #DAMAGED} when the node knows that the log continues none of them
      */
     List<StoredCheckpoint> checkpoints();
 
-    /** Returns the sealed state of a checkpoint; empty when it was dropped meanwhile. */
+    /** Returns the checkpoints that a damaged queue still has, by ascending position. They may be incomplete. */
+    List<StoredCheckpoint> remainingCheckpoints();
+
+    /**
+     * Returns the sealed state of a checkpoint; empty when it was dropped meanwhile.
+     *
+     * @throws ProblemException {@link #DAMAGED} when it has lost a part
+     */
     Optional<byte[]> read(StoredCheckpoint checkpoint);
 
     /**
@@ -37,4 +49,9 @@ public interface QueueStorage {
      * @param positions ascending; their frames must have at most 2 MiB together
      */
     List<StoredFrame> frames(List<Long> positions);
+
+    /** Returns whether no replica has the frame at a position, which a page of the log has left out. */
+    default boolean isGone(long position) {
+        return frames(List.of(position)).isEmpty();
+    }
 }

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue;
 
+import io.unibus.client.internal.queue.log.HeldFiles;
 import io.unibus.client.internal.queue.log.QueueFiles;
 import io.unibus.client.internal.queue.record.JobTerms;
 import io.unibus.client.internal.queue.record.QueueContent;
@@ -41,10 +42,10 @@ final class JobRequests {
                 content);
     }
 
-    static JobRequest fromRecord(QueueRecord.Submit record, QueueFiles files) {
+    static JobRequest fromRecord(QueueRecord.Submit record, HeldFiles files) {
         JobTerms terms = record.terms();
         JobRequest request = JobRequest.to(terms.service())
-                .content(files.contentOf(record.content(), BoundedWaits.TIMEOUT))
+                .content(QueueFiles.contentOf(record.content(), files, BoundedWaits.TIMEOUT))
                 .lease(Duration.ofMillis(terms.leaseMillis()))
                 .attempts(terms.attempts())
                 .priority(terms.priority())

@@ -106,7 +106,7 @@ final class QueueHandle implements JobHandle {
                         "job " + id,
                         results::isReading)
                 .flatMap(signed -> QueueLog.submissionOf(known, signed))
-                .map(record -> JobRequests.fromRecord(record, log.files()));
+                .map(record -> JobRequests.fromRecord(record, log.host().files()));
     }
 
     @Override

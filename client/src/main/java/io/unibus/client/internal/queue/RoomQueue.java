@@ -386,6 +386,7 @@ public final class RoomQueue implements JobEngine {
 
     @Override
     public ServiceHandle work(ServiceOffer offer, JobHandler handler) {
+        live.requireOpen();
         return workers.add(offer, SlotWatch.around(log.host().runtime(), results, offer, handler));
     }
 

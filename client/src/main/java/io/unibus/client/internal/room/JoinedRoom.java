@@ -22,9 +22,13 @@ import io.unibus.client.internal.file.FileEngine;
 import io.unibus.client.internal.job.JobEngine;
 import io.unibus.client.internal.job.history.JobContext;
 import io.unibus.client.internal.job.history.RoomJobs;
+import io.unibus.client.internal.queue.QueueSalvage;
 import io.unibus.client.internal.queue.RoomQueue;
+import io.unibus.client.internal.queue.log.QueueHost;
+import io.unibus.client.internal.queue.record.QueueLimits;
 import io.unibus.client.internal.receive.ReadStart;
 import io.unibus.client.internal.runtime.ClientFailures;
+import io.unibus.client.job.JobSalvage;
 import io.unibus.client.reading.ManualSubscription;
 import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
@@ -135,9 +139,7 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
             if (room.policy().history().isEmpty()) {
                 throw withoutHistory();
             }
-            JobEngine begun = room.policy().isQueue()
-                    ? new RoomQueue(new LaneQueueHost(known, messages, client, this::calls, files(), this::failed))
-                    : historyJobs(known);
+            JobEngine begun = room.policy().isQueue() ? new RoomQueue(queueHost(known)) : historyJobs(known);
             if (jobs.compareAndSet(null, begun)) {
                 messages.attach(begun.follower());
                 begun.start();
@@ -145,6 +147,21 @@ public final class JoinedRoom implements MemberKeeper.KeptRoom {
             }
         }
         return Objects.requireNonNull(jobs.get());
+    }
+
+    /** Reads what is left of a queue. It does not begin the jobs, which would end the room if the queue is damaged. */
+    public JobSalvage salvageJobs() {
+        if (!room.policy().isQueue()) {
+            throw QueueLimits.needsQueue("salvaged jobs");
+        }
+        closeReason().ifPresent(reason -> {
+            throw reason;
+        });
+        return QueueSalvage.read(queueHost(epochs.orElseThrow(this::notEncrypted)));
+    }
+
+    private QueueHost queueHost(RoomEpochs known) {
+        return new LaneQueueHost(known, messages, client, this::calls, files(), this::failed);
     }
 
     /**

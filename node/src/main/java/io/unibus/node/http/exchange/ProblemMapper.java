@@ -10,6 +10,7 @@ import io.unibus.store.errors.StoreMigratedException;
 import io.unibus.store.errors.StoreUnavailableException;
 import io.unibus.store.errors.StoreUnusableException;
 import io.unibus.streams.file.FilesUnavailableException;
+import io.unibus.streams.history.queue.QueueDamagedException;
 import io.unibus.streams.jetstream.StreamUnavailableException;
 import java.util.Collection;
 import java.util.List;
@@ -103,6 +104,9 @@ public final class ProblemMapper {
         if (fault instanceof QuorumUnconfirmedException) { // the store logs the loss and the return of the quorum
             log.debug("{} was denied: {}", request, fault.getMessage());
             return quorumUnconfirmed();
+        }
+        if (fault instanceof QueueDamagedException damaged) {
+            return Problem.of(409, "queue-damaged", String.valueOf(damaged.getMessage()));
         }
         if (fault instanceof StreamUnavailableException unavailable) {
             log.warn("{} was refused: {}", request, unavailable.getMessage());

@@ -13,6 +13,7 @@ import io.unibus.streams.history.queue.FramePage;
 import io.unibus.streams.history.queue.QueueAccess;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -38,8 +39,11 @@ final class QueueRoutes {
 
     HttpAnswer list(AdmittedCaller caller, RouteRequest request) {
         return answer(caller, request, queue -> {
+            List<StoredCheckpoint> checkpoints = request.query("salvage").equals(Optional.of("true"))
+                    ? queue.remainingCheckpoints(caller.endpoint())
+                    : queue.checkpoints();
             List<String> names =
-                    queue.checkpoints().stream().map(StoredCheckpoint::name).toList();
+                    checkpoints.stream().map(StoredCheckpoint::name).toList();
             return Outcome.done(HttpAnswer.json(200, json -> json.strings("checkpoints", names)));
         });
     }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.unibus.client.Identity;
 import io.unibus.node.snapshot.HistoryAccount;
+import io.unibus.protocol.BusSubjects;
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.RoomId;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.store.Outcome;
 import io.unibus.store.kv.Deadline;
+import io.unibus.streams.history.ToldDamage;
 import io.unibus.streams.history.stream.HistoryReader;
 import io.unibus.streams.history.stream.QueueCatalog;
 import io.unibus.streams.history.stream.QueueKeys;
@@ -53,6 +55,8 @@ final class QueueTrimIT {
     private TestQueue queue = create();
     private long nanos;
     private final CatalogExpiry expiry = new CatalogExpiry(() -> nanos);
+    private final ToldDamage damage = new ToldDamage();
+    private final LossVerdicts losses = new LossVerdicts(damage, System::nanoTime);
 
     @BeforeAll
     static void start(@TempDir Path directory) {
@@ -78,16 +82,18 @@ final class QueueTrimIT {
 
     private QueueAccess access(QueueStream stream) {
         return new QueueAccess(
+                queue.room,
                 QueueAllowance.of(TestQueue.POLICY),
                 stream,
                 frames(stream),
+                losses,
                 NOW,
                 Deadline.in(TestQueue.LIMIT, System::nanoTime),
                 () -> {});
     }
 
     private void trim(QueueStream stream, InstantSource clock) {
-        new QueueTrim(queue.room, TestQueue.POLICY, stream, frames(stream), clock).run(expiry);
+        new QueueTrim(queue.room, TestQueue.POLICY, stream, frames(stream), losses, clock).run(expiry);
     }
 
     private Outcome<?> upload(QueueStream stream, long position, Long... pins) {
@@ -224,6 +230,49 @@ final class QueueTrimIT {
         }
         assertThat(queue.base()).isEqualTo(3);
         assertWhole(queue.stream, 1L, 4L);
+    }
+
+    @Test
+    void frameThatOneReplicaLacksIsAnOutageAndStopsTheTrim() {
+        upload(queue.append(3, 20), 1L, 2L);
+        queue.stream.purgeLog(1); // as if a block were gone
+        damage.nodes.add("n2");
+
+        assertThatThrownBy(() -> access(queue.stream).frames(List.of(1L)))
+                .isInstanceOf(StreamUnavailableException.class);
+        assertThatThrownBy(() -> trim(queue.stream, LATER)).hasMessageContaining("awaits its repair");
+        assertThat(queue.base()).isOne();
+        assertThat(damage.suspected).contains(BusSubjects.historyStream(queue.room));
+
+        damage.nodes.clear();
+        trim(queue.stream, LATER);
+        assertThat(queue.base()).isEqualTo(3);
+        assertWhole(queue.stream, 2L);
+    }
+
+    @Test
+    void checkpointsOutliveTheirCatalog() {
+        upload(queue.append(3, 20), 2L);
+        trim(queue.stream, LATER);
+        List<StoredCheckpoint> listed = access(queue.stream).checkpoints();
+        queue.stream.purge(List.of(QueueKeys.CATALOG), Long.MAX_VALUE - 1);
+
+        trim(queue.stream, LATER);
+
+        assertThatThrownBy(() -> access(queue.stream).checkpoints()).isInstanceOf(QueueDamagedException.class);
+        assertThatThrownBy(() -> upload(queue.append(1, 20))).isInstanceOf(QueueDamagedException.class);
+        assertThat(access(queue.stream).remainingCheckpoints(ALICE)).isEqualTo(listed);
+    }
+
+    @Test
+    void knownLossStopsAQueueOnlyAfterItsNewestCheckpoint() {
+        queue.append(3, 20);
+        upload(2);
+
+        damage.lose(BusSubjects.historyStream(queue.room), 2, 2);
+        assertThat(access(queue.stream).checkpoints()).hasSize(1);
+        damage.lose(BusSubjects.historyStream(queue.room), 3, 3);
+        assertThatThrownBy(() -> access(queue.stream).checkpoints()).isInstanceOf(QueueDamagedException.class);
     }
 
     @Test

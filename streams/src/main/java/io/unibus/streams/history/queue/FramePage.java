@@ -30,9 +30,13 @@ public record FramePage(List<StreamRecord> frames, long through) {
 
     /** Returns the first of the positions that it covers without having the frame. */
     public Optional<Long> firstGone(List<Long> positions) {
+        return gone(positions).stream().findFirst();
+    }
+
+    List<Long> gone(List<Long> positions) {
         Set<Long> present = frames.stream().map(StreamRecord::sequence).collect(Collectors.toSet());
         return positions.stream()
                 .filter(position -> position <= through && !present.contains(position))
-                .findFirst();
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package io.unibus.streams.history.queue;
 
 import io.unibus.protocol.Endpoint;
 import io.unibus.protocol.MalformedException;
+import io.unibus.protocol.RoomId;
 import io.unibus.protocol.digest.Sha256Digest;
 import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.protocol.internal.queue.ManifestHead;
@@ -9,6 +10,7 @@ import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import io.unibus.store.Outcome;
 import io.unibus.store.Rejection;
 import io.unibus.store.kv.Deadline;
+import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.QueueCatalog;
 import io.unibus.streams.history.stream.QueueCatalog.Checkpoint;
 import io.unibus.streams.history.stream.QueueCatalog.Upload;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -30,15 +33,18 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The storage of a queue, for one request of a member. Each method throws {@link StreamUnavailableException} when the
  * servers do not answer in time.
  */
 public final class QueueAccess {
+    private final RoomId room;
     private final QueueAllowance space;
     private final QueueStream stream;
     private final QueueFrames frames;
+    private final LossVerdicts losses;
     private final InstantSource clock;
     private final Deadline pageEnd;
     private final Runnable afterUpload;
@@ -49,12 +55,16 @@ public final class QueueAccess {
 
     /** @param pageEnd after which no further frames are added to a page */
     QueueAccess(
+            RoomId room,
             QueueAllowance space,
             QueueStream stream,
             QueueFrames frames,
+            LossVerdicts losses,
             InstantSource clock,
             Deadline pageEnd,
             Runnable afterUpload) {
+        this.room = room;
+        this.losses = losses;
         this.space = space;
         this.stream = stream;
         this.frames = frames;
@@ -63,43 +73,132 @@ public final class QueueAccess {
         this.afterUpload = afterUpload;
     }
 
-    /** Returns the checkpoints after which the log has every frame, by ascending position. */
+    /**
+     * Returns the checkpoints after which the log has every frame, by ascending position.
+     *
+     * @throws QueueDamagedException when it is known that the log does not continue the newest
+     */
     public List<StoredCheckpoint> checkpoints() {
         QueueCatalog catalog = stream.catalog();
-        requireLog(catalog);
+        HistoryRange log = stream.log().range();
+        requireImported(log, catalog);
+        if (isCutOff(log, catalog)) {
+            throw confirmedCutOff();
+        }
+        if (log.last() < catalog.newest() || hasLostFrameAfter(catalog.newest())) {
+            throw new QueueDamagedException(room, "its log has lost frames after its newest checkpoint");
+        }
         return catalog.checkpoints().stream().map(Checkpoint::name).toList();
+    }
+
+    /**
+     * Returns the checkpoints that a damaged queue still has, by ascending position.
+     *
+     * @param caller stands for an uploader that only a lost catalog knew
+     */
+    public List<StoredCheckpoint> remainingCheckpoints(Endpoint caller) {
+        QueueCatalog catalog = stream.catalog();
+        HistoryRange log = stream.log().range();
+        requireImported(log, catalog);
+        return Stream.concat(
+                        catalog.checkpoints().stream().map(Checkpoint::name),
+                        strays(log, catalog).stream()
+                                .map(stray -> new StoredCheckpoint(
+                                        stray.head().position(), stray.head().digest(), caller)))
+                .distinct()
+                .sorted(Comparator.comparingLong(StoredCheckpoint::position))
+                .toList();
+    }
+
+    private List<StrayCheckpoint> strays(HistoryRange log, QueueCatalog catalog) {
+        if (!isCutOff(log, catalog)) {
+            return List.of();
+        }
+        losses.confirmLoss(room, stream);
+        return StrayCheckpoint.findAll(catalog, stream);
+    }
+
+    /** Returns whether no checkpoint reaches the log. The catalog is read again, since a trim may have followed the given one. */
+    private boolean isCutOff(HistoryRange log, QueueCatalog catalog) {
+        return log.first() > catalog.newest() + 1
+                && log.first() > stream.catalog().newest() + 1;
+    }
+
+    private QueueDamagedException confirmedCutOff() {
+        losses.confirmLoss(room, stream);
+        return new QueueDamagedException(room, "it has lost the beginning of its log, or its list of checkpoints");
+    }
+
+    private boolean hasLostFrameAfter(long position) {
+        return losses.lossOfLog(room)
+                .filter(loss -> loss.first() > position && loss.last() >= loss.first())
+                .isPresent();
+    }
+
+    /** Refuses a queue whose import is not complete. */
+    private void requireImported(HistoryRange log, QueueCatalog catalog) {
+        if (log.last() < catalog.newest() && losses.lossOfLog(room).isEmpty()) {
+            throw new StreamUnavailableException("the log of a queue ends before its newest checkpoint");
+        }
     }
 
     /** @param positions ascending, and at least one */
     public FramePage frames(List<Long> positions) {
         FramePage page = frames.read(positions, pageEnd);
-        if (page.firstGone(positions).isPresent()) {
-            requireLog(stream.catalog());
+        List<Long> gone = page.gone(positions);
+        if (!gone.isEmpty()) {
+            QueueCatalog catalog = stream.catalog();
+            requireImported(stream.log().range(), catalog);
+            if (gone.get(gone.size() - 1) > catalog.base() || mayPinAny(catalog, gone)) {
+                losses.confirmLoss(room, stream);
+            }
         }
         return page;
     }
 
-    /** Refuses a queue whose import is not complete. */
-    private void requireLog(QueueCatalog catalog) {
-        if (stream.log().range().last() < catalog.newest()) {
-            throw new StreamUnavailableException("the log of a queue ends before its newest checkpoint");
+    /** Tells a kept frame that is missing from one that a trim has dropped. */
+    private boolean mayPinAny(QueueCatalog catalog, List<Long> positions) {
+        try {
+            return positions.stream().anyMatch(PinSet.ofNewest(catalog, stream)::contains);
+        } catch (StreamUnavailableException e) { // a newer checkpoint has displaced it, or it is damaged
+            return losses.isBeingRepaired(room);
         }
     }
 
+    /** @throws QueueDamagedException when the checkpoint is listed, but has lost the part */
     public Outcome<Part> read(StoredCheckpoint name, int part) {
-        return read(name, part, Freshness.ANY)
-                .or(() -> read(name, part, Freshness.CONFIRMED))
+        return uploadOf(name, Freshness.ANY)
+                .flatMap(upload -> read(upload, part))
+                .or(() -> readConfirmed(name, part))
                 .map(Outcome::done)
                 .orElseGet(() -> Outcome.refused(new Rejection.CheckpointNotFound(name.position())));
     }
 
-    private Optional<Part> read(StoredCheckpoint name, int part, Freshness freshness) {
-        return stream.read(freshness)
-                .catalog()
-                .find(name)
-                .map(Checkpoint::upload)
-                .flatMap(
-                        upload -> stream.find(QueueKeys.part(upload.id(), part)).map(bytes -> new Part(upload, bytes)));
+    private Optional<Part> readConfirmed(StoredCheckpoint name, int part) {
+        QueueCatalog catalog = stream.catalog();
+        Optional<CheckpointUpload> listed = catalog.find(name).map(Checkpoint::upload);
+        Optional<CheckpointUpload> upload = listed.or(() -> strays(stream.log().range(), catalog).stream()
+                        .filter(stray -> stray.head().digest().equals(name.digest()))
+                        .map(StrayCheckpoint::upload)
+                        .max(Comparator.comparingInt(CheckpointUpload::size)))
+                .filter(known -> part < known.parts());
+        Optional<Part> found = upload.flatMap(known -> read(known, part));
+        // A checkpoint leaves the catalog before its parts are freed.
+        if (upload.isPresent()
+                && found.isEmpty()
+                && uploadOf(name, Freshness.CONFIRMED).equals(listed)) {
+            losses.confirmLoss(room, stream);
+            throw new QueueDamagedException(room, "it has lost its checkpoint at position " + name.position());
+        }
+        return found;
+    }
+
+    private Optional<CheckpointUpload> uploadOf(StoredCheckpoint name, Freshness freshness) {
+        return stream.read(freshness).catalog().find(name).map(Checkpoint::upload);
+    }
+
+    private Optional<Part> read(CheckpointUpload upload, int part) {
+        return stream.find(QueueKeys.part(upload.id(), part)).map(bytes -> new Part(upload, bytes));
     }
 
     /**
@@ -230,6 +329,12 @@ public final class QueueAccess {
     private QueueCatalog update(UnaryOperator<QueueCatalog> change) {
         Set<String> earlier = new HashSet<>();
         QueueCatalog catalog = stream.update(present -> {
+            // A new catalog would hide the loss of the old one, and free the checkpoints that are left.
+            if (present.equals(QueueCatalog.EMPTY) && stream.log().range().first() > 1) {
+                throw isCutOff(stream.log().range(), present)
+                        ? confirmedCutOff()
+                        : new StreamUnavailableException("the list of checkpoints has changed");
+            }
             earlier.addAll(present.uploadIds());
             return change.apply(present);
         });

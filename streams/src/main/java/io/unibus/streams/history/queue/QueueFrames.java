@@ -50,7 +50,9 @@ public final class QueueFrames {
             FramePage page = isKept ? kept(upTo(base, rest)) : logged(rest);
             if (!isKept && page.frames().isEmpty()) {
                 // The base rises after the copy and before the purge, so it must be read after the log.
-                base = stream.catalog().base();
+                // If the catalog is lost, the beginning of the log tells which frames may have been kept.
+                base = Math.max(
+                        stream.log().range().first() - 1, stream.catalog().base());
                 if (rest.get(0) <= base) {
                     continue;
                 }

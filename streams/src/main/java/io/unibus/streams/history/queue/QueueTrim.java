@@ -2,6 +2,7 @@ package io.unibus.streams.history.queue;
 
 import io.unibus.protocol.HistoryPolicy;
 import io.unibus.protocol.RoomId;
+import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.streams.history.stream.QueueCatalog;
 import io.unibus.streams.history.stream.QueueCatalog.Checkpoint;
 import io.unibus.streams.history.stream.QueueKeys;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ final class QueueTrim {
     private final QueueAllowance space;
     private final QueueStream stream;
     private final QueueFrames frames;
+    private final LossVerdicts losses;
     private final InstantSource clock;
 
     private List<Checkpoint> pinning = List.of();
@@ -53,12 +56,19 @@ final class QueueTrim {
     private long copiedThrough;
     private boolean hasBegun;
 
-    QueueTrim(RoomId room, HistoryPolicy policy, QueueStream stream, QueueFrames frames, InstantSource clock) {
+    QueueTrim(
+            RoomId room,
+            HistoryPolicy policy,
+            QueueStream stream,
+            QueueFrames frames,
+            LossVerdicts losses,
+            InstantSource clock) {
         this.room = room;
         this.maxAge = policy.maxAge();
         this.space = QueueAllowance.of(policy);
         this.stream = stream;
         this.frames = frames;
+        this.losses = losses;
         this.clock = clock;
     }
 
@@ -69,7 +79,9 @@ final class QueueTrim {
         if (!expire.apply(catalog).equals(catalog)) {
             catalog = stream.update(expire);
         }
-        stream.freeParts(catalog);
+        if (!losses.isBeingRepaired(room)) { // a damaged replica may show an old catalog
+            stream.freeParts(catalog);
+        }
         if (nextBase(catalog).isPresent()) {
             trim();
         }
@@ -92,7 +104,11 @@ final class QueueTrim {
         if (base.isEmpty()) {
             return false;
         }
+        requireReadableNewest(catalog);
         long lost = copyPinned(catalog, base.get());
+        if (lost > 0 && stream.catalog().base() == catalog.base()) {
+            losses.confirmLoss(room, stream); // or the purge would take them from the replicas that have them
+        }
         if (stream.replace(present.revision(), catalog.trimmedTo(base.get()))) {
             if (lost > 0) {
                 log.error(
@@ -103,6 +119,19 @@ final class QueueTrim {
             stream.purgeLog(base.get());
         }
         return true;
+    }
+
+    /** Keeps the log while readers need it in place of a checkpoint that has lost a part. */
+    private void requireReadableNewest(QueueCatalog catalog) {
+        if (losses.hasLossInSecondStream(room)
+                && catalog.at(catalog.newest()).stream().map(Checkpoint::upload).noneMatch(this::hasAllParts)) {
+            throw new StreamUnavailableException("its newest checkpoint is damaged");
+        }
+    }
+
+    private boolean hasAllParts(CheckpointUpload upload) {
+        return IntStream.range(0, upload.parts())
+                .allMatch(part -> stream.find(QueueKeys.part(upload.id(), part)).isPresent());
     }
 
     /** Completes a purge that a node has left undone, and returns the position to trim to next. */

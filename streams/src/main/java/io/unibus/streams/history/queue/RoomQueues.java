@@ -25,6 +25,7 @@ public final class RoomQueues implements AutoCloseable {
     private final Duration opTimeout;
     private final LongSupplier nanoTime;
     private final NodeClock clock;
+    private final LossVerdicts losses;
     private final QueueKeeper keeper;
     private final Map<RoomId, CatalogExpiry> expiries = new ConcurrentHashMap<>();
 
@@ -41,6 +42,7 @@ public final class RoomQueues implements AutoCloseable {
         this.opTimeout = opTimeout;
         this.nanoTime = nanoTime;
         this.clock = clock;
+        this.losses = new LossVerdicts(damage, nanoTime);
         this.keeper = new QueueKeeper(store, leads, this::trim, keepers);
     }
 
@@ -51,9 +53,11 @@ public final class RoomQueues implements AutoCloseable {
     public QueueAccess open(Room room) {
         QueueStream stream = streams.queue(room.roomId(), Deadline.in(opTimeout, nanoTime)::left);
         return new QueueAccess(
+                room.roomId(),
                 QueueAllowance.of(room.policy().history().orElseThrow()),
                 stream,
                 framesOf(room, stream, opTimeout.dividedBy(2)),
+                losses,
                 clock,
                 Deadline.in(opTimeout.dividedBy(4), nanoTime),
                 () -> keeper.wake(room));
@@ -67,6 +71,7 @@ public final class RoomQueues implements AutoCloseable {
                         room.policy().history().orElseThrow(),
                         stream,
                         framesOf(room, stream, TRIM_LIMIT),
+                        losses,
                         clock::earliest)
                 .run(expiry);
         if (expiry.isEmpty()) {

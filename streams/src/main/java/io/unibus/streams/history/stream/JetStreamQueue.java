@@ -73,6 +73,11 @@ public final class JetStreamQueue implements QueueStream {
     }
 
     @Override
+    public boolean isInCluster() {
+        return client.isInCluster(limit.get());
+    }
+
+    @Override
     public void purgeLog(long through) {
         client.purge(log, through, limit.get());
     }

@@ -62,7 +62,7 @@ public final class QueueKeys {
         return "p." + upload + ".*";
     }
 
-    static String uploadOf(String part) {
+    public static String uploadOf(String part) {
         return part.substring(part.indexOf('.') + 1, part.lastIndexOf('.'));
     }
 }

@@ -26,7 +26,7 @@ public interface QueueStream {
 
     record LogState(HistoryRange range, long bytes) {}
 
-    /** Returns the values of those keys that have one; empty if several have more than {@link #PAGE_BYTES} together. */
+    /** Returns the values of those keys that have one; empty if several have more than {@link #PAGE_BYTES} together, or one is damaged. */
     Optional<Map<String, StreamRecord>> get(List<String> keys, Freshness freshness);
 
     /** Stores values, all at once and in any order. */
@@ -46,6 +46,9 @@ public interface QueueStream {
     LogState log();
 
     void purgeLog(long through);
+
+    /** Returns whether other servers may have replicas. */
+    boolean isInCluster();
 
     /** Returns a value that never changes; empty only if it is certainly absent. */
     default Optional<byte[]> find(String key) {
@@ -80,7 +83,8 @@ public interface QueueStream {
     }
 
     /**
-     * Deletes the parts that the catalog does not name. An upload is named before its first part is stored.
+     * Deletes the parts that the catalog does not name. An upload is named before its first part is stored. So parts without
+     * any catalog show that it is lost, and they stay.
      *
      * @param recent a catalog that may be stale; nothing is done if it names all parts
      */
@@ -88,8 +92,11 @@ public interface QueueStream {
         Set<String> uploads = new HashSet<>();
         long through = list(QueueKeys.ALL_PARTS, key -> uploads.add(QueueKeys.uploadOf(key)));
         if (!recent.uploadIds().containsAll(uploads)) {
-            uploads.removeAll(catalog().uploadIds());
-            purge(uploads.stream().map(QueueKeys::partsOf).toList(), through);
+            Versioned present = read(Freshness.CONFIRMED);
+            if (present.revision() > 0) {
+                uploads.removeAll(present.catalog().uploadIds());
+                purge(uploads.stream().map(QueueKeys::partsOf).toList(), through);
+            }
         }
     }
 }

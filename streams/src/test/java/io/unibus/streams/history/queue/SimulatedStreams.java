@@ -163,6 +163,11 @@ final class SimulatedStreams implements QueueStream {
     }
 
     @Override
+    public boolean isInCluster() {
+        return true;
+    }
+
+    @Override
     public void purgeLog(long through) {
         write(
                 "purge the log through " + through,

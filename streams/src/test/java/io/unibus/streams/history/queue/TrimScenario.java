@@ -9,6 +9,7 @@ import io.unibus.protocol.internal.queue.CheckpointUpload;
 import io.unibus.store.Outcome;
 import io.unibus.store.kv.Deadline;
 import io.unibus.streams.history.SimulatedTime;
+import io.unibus.streams.history.ToldDamage;
 import io.unibus.streams.history.stream.HistoryReader;
 import io.unibus.streams.history.stream.QueueCatalog;
 import io.unibus.streams.history.stream.QueueKeys;
@@ -34,6 +35,7 @@ final class TrimScenario {
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
     private static final int FRAMES_PER_CUT = 4;
 
+    private final ToldDamage damage = new ToldDamage();
     private final SimulatedTime time;
     private final long frameBytes;
     private final SimulatedStreams streams;
@@ -59,7 +61,11 @@ final class TrimScenario {
         for (int node = 0; node < 3; node++) {
             InstantSource clock = InstantSource.offset(this::now, Duration.ofMillis(time.below(2_000) - 1_000L));
             CatalogExpiry expiry = new CatalogExpiry(() -> time.nanos() + skipped.toNanos());
-            repeat("keeper" + node, 1_500, () -> new QueueTrim(ROOM, POLICY, streams, frames, clock).run(expiry));
+            repeat(
+                    "keeper" + node,
+                    1_500,
+                    () -> new QueueTrim(ROOM, POLICY, streams, frames, new LossVerdicts(damage, time::nanos), clock)
+                            .run(expiry));
             Endpoint member = Endpoint.ofPublicKey(Sha256Digest.of(new byte[node]));
             repeat("member" + node, 2_000, () -> checkpoint(member));
         }
@@ -76,6 +82,7 @@ final class TrimScenario {
         }
         time.runFor(5_000);
         checkAllIsFreedByAge();
+        time.check(damage.suspected.isEmpty(), "a read of whole streams has looked wrong");
     }
 
     /** Adds one more cut, since kept frames are freed only by a pass that has something to trim. */
@@ -202,7 +209,15 @@ final class TrimScenario {
     }
 
     private QueueAccess access() {
-        return new QueueAccess(SPACE, streams, frames, this::now, Deadline.in(TIMEOUT, time::nanos), () -> {});
+        return new QueueAccess(
+                ROOM,
+                SPACE,
+                streams,
+                frames,
+                new LossVerdicts(damage, time::nanos),
+                this::now,
+                Deadline.in(TIMEOUT, time::nanos),
+                () -> {});
     }
 
     private Instant now() {

@@ -253,7 +253,9 @@ public final class CheckpointKeeper implements LedgerObserver {
             repairAt = repairedAt + REPAIR_INTERVAL;
         }
         reported.add(checkpoint);
-        host.reports().falseCheckpoint(isStateRight ? Optional.empty() : found.author());
+        if (!found.isLost()) {
+            host.reports().falseCheckpoint(isStateRight ? Optional.empty() : found.author());
+        }
     }
 
     private void upload(LedgerSnapshot cut) {

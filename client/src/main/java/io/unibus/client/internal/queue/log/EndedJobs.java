@@ -256,7 +256,7 @@ public final class EndedJobs implements LedgerObserver {
         }
     }
 
-    /** Reads up to a position, or until the log turns out to be trimmed. */
+    /** Reads up to a position, or until the log turns out to be trimmed or to have lost a frame. */
     private void readPages(QueueLedger ledger, long end, Consumer<LedgerJob> visitor) {
         LedgerState state = ledger.state();
         while (state.position() < end) {
@@ -275,6 +275,9 @@ public final class EndedJobs implements LedgerObserver {
                 }
             }
             if (state.position() == before) {
+                if (host.storage().isGone(before + 1)) {
+                    return;
+                }
                 throw new UnreachableException("the node does not show position " + (before + 1) + " of the queue");
             }
         }

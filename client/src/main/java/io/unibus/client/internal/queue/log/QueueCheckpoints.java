@@ -1,7 +1,9 @@
 package io.unibus.client.internal.queue.log;
 
+import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.codec.EncryptedRoomCodec;
+import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.queue.ledger.LedgerSnapshot;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.protocol.Endpoint;
@@ -10,6 +12,9 @@ import io.unibus.protocol.chain.ChainState;
 import io.unibus.protocol.frame.FrameRefusedException;
 import io.unibus.protocol.frame.FrameSealer;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -20,14 +25,17 @@ public final class QueueCheckpoints {
      *
      * @param author empty unless one member has signed all its parts
      * @param ledger empty unless it holds a state of its position
+     * @param isLost whether the node has lost a part of it, for which no member is to blame
      */
-    record Download(Optional<Endpoint> author, Optional<QueueLedger> ledger) {
-        static final Download UNREADABLE = new Download(Optional.empty(), Optional.empty());
+    record Download(Optional<Endpoint> author, Optional<QueueLedger> ledger, boolean isLost) {
+        static final Download UNREADABLE = new Download(Optional.empty(), Optional.empty(), false);
+        static final Download LOST = new Download(Optional.empty(), Optional.empty(), true);
     }
 
     private final QueueHost host;
     private final QueueFrameOpener frames;
     private final AtomicInteger downloads = new AtomicInteger();
+    private volatile boolean hasFailed;
 
     public QueueCheckpoints(QueueHost host, QueueFrameOpener frames) {
         this.host = host;
@@ -55,16 +63,44 @@ public final class QueueCheckpoints {
 
     /** Returns empty if the node has dropped the checkpoint. */
     Optional<Download> download(StoredCheckpoint checkpoint) {
+        Optional<Download> found = Optional.empty();
         downloads.incrementAndGet();
         try {
-            return host.storage().read(checkpoint).map(bytes -> open(bytes, checkpoint.position()));
+            found = host.storage().read(checkpoint).map(bytes -> open(bytes, checkpoint.position()));
+            return found;
+        } catch (ProblemException e) {
+            if (!e.hasCode(QueueStorage.DAMAGED)) {
+                throw e;
+            }
+            return Optional.of(Download.LOST);
         } finally {
+            hasFailed = found.isEmpty();
             downloads.decrementAndGet();
         }
     }
 
+    /** Returns the ledger of the newest checkpoint of a damaged queue that opens, or the empty one. */
+    public QueueLedger newestRemaining() {
+        List<StoredCheckpoint> remaining = new ArrayList<>(host.storage().remainingCheckpoints());
+        Collections.reverse(remaining);
+        for (StoredCheckpoint checkpoint : remaining) {
+            Optional<QueueLedger> ledger = downloadListed(checkpoint).ledger();
+            if (ledger.isPresent()) {
+                return ledger.get();
+            }
+        }
+        return emptyLedger();
+    }
+
+    /** @throws UnreachableException when the node has dropped the checkpoint, so that the list is stale */
+    Download downloadListed(StoredCheckpoint checkpoint) {
+        return download(checkpoint)
+                .orElseThrow(() -> new UnreachableException("the node has replaced a checkpoint of the queue"));
+    }
+
+    /** Returns whether a checkpoint is on its way, and the one before it has arrived. */
     boolean isDownloading() {
-        return downloads.get() > 0;
+        return downloads.get() > 0 && !hasFailed;
     }
 
     /** Opens the parts. A state that the node has cut short does not decode. */
@@ -80,7 +116,7 @@ public final class QueueCheckpoints {
             long link = Math.max(ledger.state().link(), signed.header().head().number());
             boolean isMember = frames.members().learn(link, now)
                     && frames.members().roleOf(author, link).isPresent();
-            return new Download(Optional.of(author), isMember ? Optional.of(ledger) : Optional.empty());
+            return new Download(Optional.of(author), isMember ? Optional.of(ledger) : Optional.empty(), false);
         } catch (FrameRefusedException | MalformedException e) {
             return Download.UNREADABLE;
         }

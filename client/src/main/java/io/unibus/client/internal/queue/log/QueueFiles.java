@@ -66,12 +66,16 @@ public final class QueueFiles implements LedgerObserver {
 
     /** Returns the content of a record for the program, without reading its file yet. */
     public JobContent contentOf(QueueContent content, Duration timeout) {
+        return contentOf(content, host.files(), timeout);
+    }
+
+    public static JobContent contentOf(QueueContent content, HeldFiles files, Duration timeout) {
         if (content.file().isEmpty()) {
             return JobContent.of(content.type(), content.bytes());
         }
         String id = content.file().get().toString();
         long size = new BinaryInput(ByteBuffer.wrap(content.bytes())).number();
-        return JobContent.stored(content.type(), size, id, () -> host.files().open(id, size, timeout));
+        return JobContent.stored(content.type(), size, id, () -> files.open(id, size, timeout));
     }
 
     /** Deletes the file of a content that no record with an effect names. Never blocks. */

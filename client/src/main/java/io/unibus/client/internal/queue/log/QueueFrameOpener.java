@@ -52,7 +52,7 @@ public final class QueueFrameOpener implements AutoCloseable {
     }
 
     /** Returns the batch of a frame; empty if it has none, or is refused. */
-    Optional<QueueBatch> batchOf(byte[] frame, long arrivedAt) {
+    public Optional<QueueBatch> batchOf(byte[] frame, long arrivedAt) {
         return batchOf(frame, arrivedAt, refusal -> {});
     }
 

@@ -1,5 +1,6 @@
 package io.unibus.client.internal.queue.log;
 
+import io.unibus.client.ProblemException;
 import io.unibus.client.Receipt;
 import io.unibus.client.call.ServiceOffer;
 import io.unibus.client.internal.chain.RoomEpochs;
@@ -53,8 +54,19 @@ public interface QueueHost {
         return epochs().sealingState().policy().history().orElseThrow();
     }
 
-    /** Returns a task that may block, and that is repeated while no node answers it. */
+    /** Returns a task that may block, and that is repeated while no node answers it. Damage to the queue ends the room. */
     default SerialTask task(Runnable work) {
-        return new SerialTask(runtime(), ClientRuntime.Work.CALLS, ClientFailures.despiteRefusals(work), this::failed);
+        Runnable guarded = () -> {
+            try {
+                work.run();
+            } catch (ProblemException e) {
+                if (!e.hasCode(QueueStorage.DAMAGED)) {
+                    throw e;
+                }
+                failed(e);
+            }
+        };
+        return new SerialTask(
+                runtime(), ClientRuntime.Work.CALLS, ClientFailures.despiteRefusals(guarded), this::failed);
     }
 }

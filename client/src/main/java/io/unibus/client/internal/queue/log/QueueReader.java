@@ -1,10 +1,13 @@
 package io.unibus.client.internal.queue.log;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.unibus.client.ClientException;
+import io.unibus.client.ProblemException;
 import io.unibus.client.UnreachableException;
 import io.unibus.client.internal.bus.BusMessage;
 import io.unibus.client.internal.http.HistoryPage;
 import io.unibus.client.internal.http.HistoryPages;
+import io.unibus.client.internal.http.QueueStorage;
 import io.unibus.client.internal.http.StoredFrame;
 import io.unibus.client.internal.queue.ledger.QueueLedger;
 import io.unibus.client.internal.queue.record.QueueBatch;
@@ -13,6 +16,7 @@ import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.internal.runtime.ClientLog;
 import io.unibus.client.internal.runtime.ClientRuntime;
 import io.unibus.client.internal.runtime.SerialTask;
+import io.unibus.protocol.Subject;
 import io.unibus.protocol.internal.queue.StoredCheckpoint;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Feeds the {@link LiveLedger}: from a checkpoint, then from pages of the log, then from what the bus delivers. It skips no
- * position, and begins anew when the log was trimmed ahead of it or restored. Thread-safe; closed by its queue.
+ * position, and begins anew when the log was trimmed ahead of it or restored. If the log has lost a frame that it needs,
+ * it ends the room. Thread-safe; closed by its queue.
  *
  * <pre>
  *               granted              read to the end                audit
@@ -104,7 +109,14 @@ public final class QueueReader implements LaneFollower {
     /** The bytes of the last frame that the ledger has applied. */
     private byte @Nullable [] anchor;
 
+    /** The position of the last frame that was needed and is gone; 0 if there was none. */
+    private long lostPosition;
+
+    /** The checkpoints that the node listed when the ledger began. */
+    private List<StoredCheckpoint> listed = List.of();
+
     private int lateAnswers;
+    private boolean hasLostCheckpoint;
     private boolean hasOnlyUnreadableCheckpoints;
     private boolean hasWarned;
 
@@ -324,8 +336,10 @@ public final class QueueReader implements LaneFollower {
 
     private void readToEnd() {
         if (isAuditDue()) {
-            if (beganAfter(host.pages().range().beginning())) {
+            long beginning = host.pages().range().beginning();
+            if (beganAfter(beginning) && lostPosition <= beginning) { // a log with a hole cannot be read again
                 load(true);
+                lostPosition = live.position() < beginning ? beginning + 1 : lostPosition;
             }
             synchronized (this) {
                 isAuditDue = false;
@@ -339,18 +353,35 @@ public final class QueueReader implements LaneFollower {
             origin = OptionalLong.empty();
             load(false);
             if (!readPages()) {
-                throw hasOnlyUnreadableCheckpoints
-                        ? noCheckpointOpens()
-                        : new UnreachableException("the log of the queue was trimmed while it was read");
+                throw whyLogEnds();
             }
         }
+    }
+
+    /** Explains why the log does not continue the newest checkpoint that opens. */
+    private ClientException whyLogEnds() {
+        long next = live.position() + 1;
+        boolean isHole = lostPosition == next && host.pages().range().beginning() < next;
+        if ((isHole || hasLostCheckpoint) && listed.equals(host.storage().checkpoints())) {
+            Subject queue = host.epochs().sealingState().subject();
+            return new ProblemException(
+                    409,
+                    QueueStorage.DAMAGED,
+                    "Queue " + queue + " is damaged: it has lost "
+                            + (isHole ? "the frame at position " + next : "its checkpoint")
+                            + ". Create a new queue, and save the remaining jobs with `unibus job salvage " + queue
+                            + " NEW`.");
+        }
+        return hasOnlyUnreadableCheckpoints
+                ? noCheckpointOpens()
+                : new UnreachableException("the log of the queue was trimmed while it was read");
     }
 
     /** Returns a failure that does not end the room, since a member that still has the ledger may store a good checkpoint. */
     private UnreachableException noCheckpointOpens() {
         String cause = "the log of queue " + host.epochs().room() + " is trimmed, and none of its checkpoints opens."
                 + " They are damaged, or the node's database was restored from a backup that is older than they are."
-                + " Restore a snapshot, which holds both, or create a new queue";
+                + " Restore a snapshot, which holds both, or save the jobs with `unibus job salvage`";
         if (!hasWarned) {
             hasWarned = true;
             ClientLog.warn("{0}", cause); // a worker waits in no method that could throw
@@ -387,8 +418,13 @@ public final class QueueReader implements LaneFollower {
                     apply(frame, arrivedAt);
                 }
             }
-            if (live.position() == position && position < end) {
-                throw new UnreachableException("the node does not show position " + (position + 1) + " of the queue");
+            if (live.position() == position && position < end && !live.isClosed()) {
+                if (!host.storage().isGone(position + 1)) {
+                    throw new UnreachableException(
+                            "the node does not show position " + (position + 1) + " of the queue");
+                }
+                lostPosition = position + 1;
+                return false;
             }
         }
         return true;
@@ -408,7 +444,9 @@ public final class QueueReader implements LaneFollower {
 
     /** Replaces the ledger with the newest or the oldest state that can be read. */
     private void load(boolean isOldest) {
-        List<StoredCheckpoint> candidates = new ArrayList<>(host.storage().checkpoints());
+        listed = host.storage().checkpoints();
+        hasLostCheckpoint = false;
+        List<StoredCheckpoint> candidates = new ArrayList<>(listed);
         List<StoredCheckpoint> unreadable = new ArrayList<>();
         if (!isOldest) {
             Collections.reverse(candidates);
@@ -416,10 +454,9 @@ public final class QueueReader implements LaneFollower {
             candidates.clear();
         }
         for (StoredCheckpoint candidate : candidates) {
-            Optional<QueueLedger> ledger = checkpoints
-                    .download(candidate)
-                    .orElseThrow(() -> new UnreachableException("the node has replaced a checkpoint of the queue"))
-                    .ledger();
+            QueueCheckpoints.Download found = checkpoints.downloadListed(candidate);
+            hasLostCheckpoint |= found.isLost();
+            Optional<QueueLedger> ledger = found.ledger();
             if (ledger.isPresent()) {
                 begin(ledger.get(), Optional.of(candidate), unreadable);
                 return;

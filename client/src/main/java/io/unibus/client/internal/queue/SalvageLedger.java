@@ -1,0 +1,214 @@
+package io.unibus.client.internal.queue;
+
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.JobSource;
+import io.unibus.client.internal.queue.ledger.LedgerJob;
+import io.unibus.client.internal.queue.ledger.LedgerSchedule;
+import io.unibus.client.internal.queue.ledger.LedgerState;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.ledger.RecordRef;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.MemberRole;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Estimates the jobs and schedules of a queue whose log has holes. Up to the first hole it is the ledger. After it, nobody can tell
+ * which worker holds which job, or which cuts there were. So it then believes what any member says of an attempt, and assumes that
+ * each submission has fitted. It is never written to a checkpoint. Not thread-safe.
+ */
+final class SalvageLedger {
+    /** An open or a failed job. */
+    static final class Job {
+        final BinaryId id;
+        final JobSource source;
+        final long submitted;
+        long due;
+        int attempts;
+        int maxAttempts;
+
+        /** The code with which it has failed; empty while it is open. */
+        String error = "";
+
+        private Job(BinaryId id, JobSource source, long submitted) {
+            this.id = id;
+            this.source = source;
+            this.submitted = submitted;
+            this.maxAttempts = source.terms().attempts();
+        }
+
+        private Optional<BinaryId> key() {
+            return source.terms().keyOf(source.submitter());
+        }
+    }
+
+    private final QueueLedger.MemberRoles members;
+    private final long maxAge;
+    private final Map<BinaryId, Job> jobs = new LinkedHashMap<>();
+    private final Map<String, LedgerSchedule> schedules = new TreeMap<>();
+    private final Map<WriterId, Long> lastBatches = new HashMap<>();
+
+    /** The times until which keys are taken. */
+    private final Map<BinaryId, Long> keys = new HashMap<>();
+
+    private long link;
+
+    /** @param state that before the first hole */
+    SalvageLedger(LedgerState state, QueueLedger.MemberRoles members, Duration maxAge) {
+        this.members = members;
+        this.maxAge = maxAge.toMillis();
+        this.link = state.link();
+        schedules.putAll(state.schedules());
+        state.writers().forEach(writer -> lastBatches.put(writer.id(), writer.lastBatch()));
+        state.doneJobs().forEach(done -> done.key().ifPresent(key -> keys.put(key, done.ended() + this.maxAge)));
+        state.jobs().stream().filter(job -> !job.isCancelling()).forEach(this::adopt);
+    }
+
+    private void adopt(LedgerJob known) {
+        Job job = new Job(known.id(), known.source(), known.submitted());
+        job.due = known.due();
+        job.attempts = known.attempts() - (known.status() == LedgerJob.Status.RUNNING ? 1 : 0);
+        job.maxAttempts = known.maxAttempts();
+        add(job);
+        if (!known.isOpen()) {
+            fail(job, known.code(), known.ended());
+        }
+    }
+
+    Collection<Job> jobs() {
+        return jobs.values();
+    }
+
+    Collection<LedgerSchedule> schedules() {
+        return schedules.values();
+    }
+
+    /** Applies a batch after a hole, unless it is a repeat or its sender was removed. */
+    void apply(QueueBatch batch, long position) {
+        if (members.roleOf(batch.writer().sender(), Math.max(link, batch.link()))
+                        .isEmpty()
+                || batch.number() <= lastBatches.getOrDefault(batch.writer(), 0L)) {
+            return;
+        }
+        link = Math.max(link, batch.link());
+        lastBatches.put(batch.writer(), batch.number());
+        for (int i = 0; i < batch.records().size(); i++) {
+            apply(batch.records().get(i), batch.ids().get(i), batch, position);
+        }
+    }
+
+    private void apply(QueueRecord record, BinaryId id, QueueBatch batch, long position) {
+        Endpoint sender = batch.writer().sender();
+        Function<QueueRecord.Submit, JobSource> sourceOf = job -> new JobSource(
+                sender, job.terms(), new RecordRef(id, position, job.content().file()));
+        if (record instanceof QueueRecord.Submit submit) {
+            submit(new Job(id, sourceOf.apply(submit), batch.time()), submit.due());
+        } else if (record instanceof QueueRecord.OfAttempt attempt) {
+            find(attempt.job()).ifPresent(job -> note(attempt, job, batch.time()));
+        } else if (record instanceof QueueRecord.Control control) {
+            find(control.job()).filter(job -> controls(sender, job.source)).ifPresent(job -> control(control, job));
+        } else if (record instanceof QueueRecord.Schedule schedule && mayReplace(sender, schedule.name())) {
+            schedules.put(
+                    schedule.name(),
+                    new LedgerSchedule(
+                            schedule.name(), schedule.cron(), schedule.zone(), 0, sourceOf.apply(schedule.job())));
+        } else if (record instanceof QueueRecord.Unschedule unschedule && mayReplace(sender, unschedule.name())) {
+            schedules.remove(unschedule.name());
+        } else if (record instanceof QueueRecord.Tick tick && tick.time() <= batch.time()) {
+            tick(tick);
+        }
+    }
+
+    private Optional<Job> find(BinaryId id) {
+        return Optional.ofNullable(jobs.get(id));
+    }
+
+    private void submit(Job job, long due) {
+        if (job.key().map(keys::get).orElse(0L) <= job.submitted) {
+            job.due = due;
+            add(job);
+        }
+    }
+
+    private void add(Job job) {
+        jobs.put(job.id, job);
+        keepKey(job, Long.MAX_VALUE);
+    }
+
+    private void keepKey(Job job, long until) {
+        job.key().ifPresent(key -> keys.put(key, until));
+    }
+
+    private void fail(Job job, String code, long time) {
+        job.error = code;
+        keepKey(job, time + maxAge);
+    }
+
+    /** Applies a record of a worker. A job that seems to have failed was retried in a lost frame. */
+    private void note(QueueRecord.OfAttempt record, Job job, long time) {
+        if (record instanceof QueueRecord.Done) {
+            jobs.remove(job.id);
+            keepKey(job, time + maxAge);
+        } else if (record instanceof QueueRecord.Fail fail) {
+            reopen(job);
+            job.due = fail.due();
+            if (++job.attempts >= job.maxAttempts || fail.isFinal()) {
+                fail(job, fail.code(), time);
+            }
+        } else if (record instanceof QueueRecord.Release release) {
+            reopen(job);
+            job.due = release.due();
+        }
+    }
+
+    private void reopen(Job job) {
+        if (!job.error.isEmpty()) {
+            job.error = "";
+            job.due = 0;
+            job.maxAttempts = job.attempts + job.source.terms().attempts();
+            jobs.remove(job.id);
+            add(job);
+        }
+    }
+
+    private void control(QueueRecord.Control record, Job job) {
+        if (record instanceof QueueRecord.Retry) {
+            reopen(job);
+        } else if (job.error.isEmpty() == (record instanceof QueueRecord.Cancel)) {
+            jobs.remove(job.id);
+            keepKey(job, 0);
+        }
+    }
+
+    private void tick(QueueRecord.Tick tick) {
+        LedgerSchedule old = schedules.get(tick.name());
+        if (old != null
+                && old.source().record().id().equals(tick.schedule())
+                && tick.time() >= old.next()
+                && tick.next() > tick.time()) {
+            add(new Job(tick.job(), old.source(), tick.time()));
+            schedules.put(
+                    old.name(), new LedgerSchedule(old.name(), old.cron(), old.zone(), tick.next(), old.source()));
+        }
+    }
+
+    private boolean controls(Endpoint sender, JobSource source) {
+        return source.submitter().equals(sender) || members.roleOf(sender, link).equals(Optional.of(MemberRole.OWNER));
+    }
+
+    private boolean mayReplace(Endpoint sender, String schedule) {
+        LedgerSchedule old = schedules.get(schedule);
+        return old == null
+                || controls(sender, old.source())
+                || members.roleOf(old.source().submitter(), link).isEmpty();
+    }
+}

@@ -1,0 +1,36 @@
+package io.unibus.client.job;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The remains of a damaged queue at one moment. Immutable. Only the library implements this interface, and it may gain default
+ * methods.
+ */
+public interface JobSalvage {
+    /** Returns the number of frames that are missing after the newest checkpoint that opens. Nothing is known of their records. */
+    long lostFrames();
+
+    /**
+     * Returns the jobs that have not ended, and the failed ones, oldest first. A job is {@code WAITING} if it can be copied. It is
+     * {@code FAILED} with the error {@code content-missing} if its content is lost.
+     */
+    List<JobInfo> jobs();
+
+    /** Returns the names of the schedules that can be copied. */
+    List<String> schedules();
+
+    /** Returns the names of the schedules whose content is lost, or whose next tick cannot be computed. */
+    List<String> lostSchedules();
+
+    /**
+     * Submits the waiting jobs to another queue, and stores the schedules whose names are free there. A copy has another id, has this
+     * member as its submitter, and repeats its steps. A job whose end was in a lost frame runs again.
+     *
+     * <p>This member's own jobs keep their keys, and all others get the key {@code salvaged-ID}. So this member may repeat the call.
+     *
+     * @return the copies, by the ids of the jobs; a copy {@linkplain JobHandle#isDuplicate is a duplicate} if it was there before
+     * @throws ProblemException {@code room-not-a-queue} or {@code queue-full}
+     */
+    Map<String, JobHandle> copyTo(JobQueue target);
+}

@@ -1,0 +1,105 @@
+package io.unibus.client.internal.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.unibus.client.Identity;
+import io.unibus.client.internal.codec.binary.BinaryId;
+import io.unibus.client.internal.queue.ledger.QueueLedger;
+import io.unibus.client.internal.queue.record.JobTerms;
+import io.unibus.client.internal.queue.record.QueueBatch;
+import io.unibus.client.internal.queue.record.QueueContent;
+import io.unibus.client.internal.queue.record.QueueCut;
+import io.unibus.client.internal.queue.record.QueueRecord;
+import io.unibus.client.internal.queue.record.WriterId;
+import io.unibus.protocol.Endpoint;
+import io.unibus.protocol.HistoryPolicy;
+import io.unibus.protocol.MemberRole;
+import io.unibus.protocol.frame.MessageType;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+final class SalvageLedgerTest {
+    private static final Endpoint ALICE = Identity.generate(new SecureRandom()).endpoint();
+    private static final Endpoint BOB = Identity.generate(new SecureRandom()).endpoint();
+    private static final Endpoint STRANGER =
+            Identity.generate(new SecureRandom()).endpoint();
+    private static final Duration MAX_AGE = Duration.ofHours(1);
+    private static final long NOW = 1_000;
+    private static final QueueContent CONTENT = new QueueContent(MessageType.TEXT, new byte[0]);
+
+    private final QueueLedger.MemberRoles members =
+            (endpoint, link) -> endpoint.equals(STRANGER) ? Optional.empty() : Optional.of(MemberRole.MEMBER);
+    private final SalvageLedger ledger = new SalvageLedger(
+            QueueLedger.empty(new HistoryPolicy(MAX_AGE, 8 << 20), members).state(), members, MAX_AGE);
+    private long position;
+
+    private static QueueRecord.Submit job(String key) {
+        return new QueueRecord.Submit(new JobTerms("work", 30_000, 2, 0, key, ""), 0, 0, 1, Map.of(), CONTENT);
+    }
+
+    private QueueBatch write(Endpoint sender, QueueRecord record) {
+        WriterId writer = new WriterId(sender, 1);
+        position++;
+        QueueBatch batch = new QueueBatch(
+                writer, position, QueueCut.FIRST, 1, NOW, List.of(record), writer.recordIds(position, 1));
+        ledger.apply(batch, position);
+        return batch;
+    }
+
+    @Test
+    void doneJobComesBackNeitherByARepeatNorByItsKey() {
+        QueueBatch plain = write(ALICE, job(""));
+        for (QueueBatch submitted : List.of(plain, write(ALICE, job("key")))) {
+            write(BOB, new QueueRecord.Done(submitted.ids().get(0), 7, CONTENT));
+        }
+
+        ledger.apply(plain, ++position);
+        write(ALICE, job("key"));
+
+        assertThat(ledger.jobs()).isEmpty();
+    }
+
+    @Test
+    void strangersSubmitNothingAndMembersCancelOnlyTheirOwn() {
+        write(STRANGER, job(""));
+        BinaryId id = write(ALICE, job("")).ids().get(0);
+        write(BOB, new QueueRecord.Cancel(id));
+        write(STRANGER, new QueueRecord.Done(id, 1, CONTENT));
+
+        assertThat(ledger.jobs()).map(job -> job.id).containsExactly(id);
+    }
+
+    @Test
+    void jobFailsAtItsLastAttemptUntilItIsRetried() {
+        BinaryId id = write(ALICE, job("")).ids().get(0);
+        SalvageLedger.Job job = ledger.jobs().iterator().next();
+
+        write(BOB, new QueueRecord.Fail(id, 1, "down", "", false, 5_000));
+        assertThat(job.error).isEmpty();
+        assertThat(job.due).isEqualTo(5_000);
+        write(BOB, new QueueRecord.Fail(id, 2, "down", "", false, 9_000));
+        assertThat(job.error).isEqualTo("down");
+        write(ALICE, new QueueRecord.Retry(id));
+        assertThat(job.error).isEmpty();
+        assertThat(job.due).isZero();
+    }
+
+    @Test
+    void tickOfTwoWorkersMakesOneJob() {
+        BinaryId schedule = write(ALICE, new QueueRecord.Schedule("s", "* * * * *", "UTC", job("")))
+                .ids()
+                .get(0);
+        QueueRecord.Tick tick = new QueueRecord.Tick("s", schedule, NOW, NOW + 60_000);
+
+        write(BOB, tick);
+        assertThat(ledger.jobs()).hasSize(1);
+        write(BOB, new QueueRecord.Done(tick.job(), 1, CONTENT));
+        write(ALICE, tick);
+
+        assertThat(ledger.jobs()).isEmpty();
+    }
+}
