@@ -1,5 +1,6 @@
 package io.unibus.streams.history.queue;
 
+import io.unibus.streams.damage.StreamDamage;
 import io.unibus.streams.history.SimulatedTime;
 import io.unibus.streams.history.stream.HistoryRange;
 import io.unibus.streams.history.stream.HistoryStreams;
@@ -89,6 +90,7 @@ final class SimulatedStreams implements QueueStream {
                         (long) arguments[1],
                         (int) arguments[2],
                         (long) arguments[3] > PAGE_BYTES ? Freshness.CONFIRMED : Freshness.ANY);
+            case "damage" -> StreamDamage.NONE;
             default -> throw new UnsupportedOperationException(method.getName());
         };
         return (HistoryStreams)
