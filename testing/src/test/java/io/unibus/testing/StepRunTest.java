@@ -100,9 +100,59 @@ final class StepRunTest {
         assertThat(runs).hasValue(1);
     }
 
+    @Test
+    void stepThatContainsAFinishedSleepFinishesBesideAFailure() throws Exception {
+        fake.run(job -> job.sleep("nap", Duration.ofHours(1)));
+        Callable<String> nap = () -> {
+            fake.sleep("nap", Duration.ofHours(1));
+            return "";
+        };
+        assertThatThrownBy(() -> fake.run(job -> {
+                    beginPayment(job, nap);
+                    throw new IOException("429");
+                }))
+                .hasMessage("429");
+
+        assertThat(fake.steps()).containsKey("pay");
+    }
+
+    @Test
+    void repeatedStepGetsNoEarlierValueThroughAnotherThread() {
+        assertThatThrownBy(() -> fake.run(job -> {
+                    for (int order = 0; order < 2; order++) {
+                        job.step("order", () -> sendOnAnotherThread(job, "send"));
+                        job.sleep("nap", Duration.ofHours(1));
+                    }
+                }))
+                .hasMessageContaining("'send' runs on another thread");
+    }
+
+    @Test
+    void stepsOfAnotherThreadWithTheirOwnNamesRunOnce() throws Exception {
+        fake.run(job -> {
+            for (String name : List.of("send 1", "send 2")) {
+                job.step("order", () -> sendOnAnotherThread(job, name));
+                job.sleep("nap", Duration.ofHours(1));
+            }
+        });
+
+        assertThat(runs).hasValue(2);
+    }
+
+    private String sendOnAnotherThread(IncomingJob job, String name) throws Exception {
+        FutureTask<String> send = new FutureTask<>(() -> job.step(name, () -> "run " + runs.incrementAndGet()));
+        new Thread(send).start();
+        return send.get();
+    }
+
     private void beginPayment(IncomingJob job) throws InterruptedException {
+        beginPayment(job, () -> "");
+    }
+
+    private void beginPayment(IncomingJob job, Callable<String> first) throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         new Thread(new FutureTask<>(() -> job.step("pay", () -> {
+                    first.call();
                     runs.incrementAndGet();
                     begun.countDown();
                     Thread.sleep(50);

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ public final class StepRun {
 
     /**
      * @param inner the names that were used inside it, each with its count before that
-     * @param settled completes when nothing needs to wait for it any more
+     * @param settled completes when nothing needs to wait for it any more; is renewed when a sleep inside it turns out to be over
      */
     private record Use(
             String name,
@@ -36,9 +38,18 @@ public final class StepRun {
             boolean isSleep,
             @Nullable Use outer,
             Map<String, Integer> inner,
-            CompletableFuture<Boolean> settled) {}
+            AtomicReference<CompletableFuture<Boolean>> settled) {
+        Use(String name, String stored, boolean isSleep, @Nullable Use outer) {
+            this(name, stored, isSleep, outer, new HashMap<>(), new AtomicReference<>(new CompletableFuture<>()));
+        }
+
+        void settle() {
+            Objects.requireNonNull(settled.get()).complete(true);
+        }
+    }
 
     private final IncomingJob job;
+    private final Thread handler = Thread.currentThread();
 
     @GuardedBy("this")
     private final Map<String, Integer> counts = new HashMap<>();
@@ -56,7 +67,7 @@ public final class StepRun {
     @GuardedBy("this")
     private boolean isEnded;
 
-    /** Creates a run that uses the job's {@code findStep}, {@code storeStep} and {@code storeSleep}. */
+    /** Creates a run that uses the job's {@code findStep}, {@code storeStep} and {@code storeSleep}. Call it on the handler's thread. */
     public StepRun(IncomingJob job) {
         this.job = job;
     }
@@ -78,7 +89,14 @@ public final class StepRun {
     public CallPart step(String name, MessageType type, Callable<byte[]> work) throws Exception {
         Use use = begin(name, false);
         try {
+            Optional<String> repeated = use.outer() == null ? repeatedStepOfHandler() : Optional.empty();
             Optional<CallPart> found = job.findStep(use.stored());
+            if (found.isPresent() && repeated.isPresent()) {
+                throw JobFailureException.permanent(
+                        "step-overlap",
+                        "the step '" + name + "' runs on another thread during the repeated step '" + repeated.get()
+                                + "', so its stored value may be that of an earlier use: give each use of both its own name");
+            }
             CallPart value = found.isPresent() ? found.get() : runAndStore(use, type, work);
             if (found.isPresent()) {
                 job.findStep(StepNames.ofInnerCounts(use.stored()))
@@ -90,6 +108,19 @@ public final class StepRun {
         } finally {
             end(use);
         }
+    }
+
+    /**
+     * Returns a step that runs on the handler's thread and is not the first of its name. A step of another thread may be inside it, and
+     * may have been inside the earlier ones, which a replay has skipped without counting it.
+     */
+    private synchronized Optional<String> repeatedStepOfHandler() {
+        for (Use step = enclosing.get(handler); step != null; step = step.outer()) {
+            if (counts.getOrDefault(step.name(), 0) > 0) {
+                return Optional.of(step.name());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Stores the counts of inner steps first. A replay skips those steps, and needs the counts to name later ones. */
@@ -144,9 +175,18 @@ public final class StepRun {
             awaitSteps();
             requireRunning();
             job.storeSleep(use.stored(), duration);
+            resume(use.outer());
             count(use);
         } finally {
             end(use);
+        }
+    }
+
+    /** Has the steps around a sleep that is over waited for again. */
+    private synchronized void resume(@Nullable Use innermost) {
+        for (Use step = innermost; step != null; step = step.outer()) {
+            step.settle(); // for those who wait since another sleep inside it
+            step.settled().set(new CompletableFuture<>());
         }
     }
 
@@ -175,7 +215,7 @@ public final class StepRun {
                 if (!mayWait || sleeps.isDone()) {
                     Optional.ofNullable(failed.remove(name)).map(Use::inner).ifPresent(counts::putAll);
                     String stored = StepNames.stored(job.service(), name, counts.getOrDefault(name, 0) + 1);
-                    Use use = new Use(name, stored, isSleep, outer, new HashMap<>(), new CompletableFuture<>());
+                    Use use = new Use(name, stored, isSleep, outer);
                     open.put(name, use);
                     return use;
                 }
@@ -220,17 +260,19 @@ public final class StepRun {
         if (!use.inner().isEmpty()) {
             failed.put(use.name(), use);
         }
-        use.settled().complete(true);
+        use.settle();
     }
 
     private synchronized CompletableFuture<?> settled(Predicate<Use> which) {
-        return CompletableFuture.allOf(
-                open.values().stream().filter(which).map(Use::settled).toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(open.values().stream()
+                .filter(which)
+                .map(use -> use.settled().get())
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private void awaitSteps() {
         for (Use outer = enclosingStep(); outer != null; outer = outer.outer()) {
-            outer.settled().complete(true);
+            outer.settle();
         }
         if (!job.isCancelled()) {
             boolean unused = await(settled(use -> !use.isSleep()));
