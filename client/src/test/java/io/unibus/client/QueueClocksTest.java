@@ -10,6 +10,8 @@ import io.unibus.client.job.JobHandle;
 import io.unibus.client.job.JobInfo;
 import java.time.Duration;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,6 +118,30 @@ final class QueueClocksTest {
         assertThat(scene.runs).hasSize(1);
         time.pass(MOMENT.multipliedBy(2));
         assertThat(scene.runs).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sleepAndRetryRightAfterTheHostHasSleptKeepTheirLengths(boolean sleeps) {
+        List<Long> begins = new ArrayList<>();
+        scene.work(bob, job -> {
+            begins.add(time.nanos());
+            if (begins.size() == 1) {
+                boolean unused = bob.process().await(() -> false, MOMENT.multipliedBy(2));
+            }
+            if (sleeps) {
+                job.sleep("nap", MINUTE);
+            } else if (begins.size() == 1) {
+                throw JobFailureException.retryAfter(MINUTE, "busy", "later");
+            }
+        });
+        JobHandle job = scene.submit(JOB.lease(QueueScene.LONG));
+        time.pass(MOMENT);
+        bob.process().sleep(MINUTE.multipliedBy(2));
+        long woken = time.nanos();
+        job.await(QueueScene.LONG);
+
+        assertThat(Duration.ofNanos(begins.get(1) - woken).toSeconds()).isBetween(60L, 70L);
     }
 
     @ParameterizedTest

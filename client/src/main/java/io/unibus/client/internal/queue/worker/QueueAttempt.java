@@ -13,6 +13,7 @@ import io.unibus.client.internal.runtime.BoundedWaits;
 import io.unibus.client.job.JobFailureException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -61,6 +62,14 @@ final class QueueAttempt {
 
     @GuardedBy("live")
     private Optional<QueueRecord> outcome = Optional.empty();
+
+    /** The time at which the outcome was decided. */
+    @GuardedBy("live")
+    private long decidedAt;
+
+    /** The time that the wall clock showed then, if no node had confirmed it. */
+    @GuardedBy("live")
+    private OptionalLong doubtedMillis = OptionalLong.empty();
 
     /** The time at which the outcome is written although the handler has not returned. */
     @GuardedBy("live")
@@ -185,9 +194,24 @@ final class QueueAttempt {
             progress = Optional.empty();
             progressAt = clock.now() + PROGRESS_INTERVAL;
         }
-        if (isEnding && isOver(written)) {
+        if (isEnding && isOver(written) && correctBackoff()) {
             written = outcome.map(log.writer()::write);
         }
+    }
+
+    /** Moves the end of a backoff by a jump that a node confirms later, as after the host's sleep. Returns false while it waits for that. */
+    @GuardedBy("live")
+    private boolean correctBackoff() {
+        if (doubtedMillis.isPresent() && outcome.orElse(null) instanceof QueueRecord.Fail fail && !fail.isFinal()) {
+            if (!log.host().knowsTime() && !clock.isDue(decidedAt + BoundedWaits.TIMEOUT.toNanos())) {
+                return false;
+            }
+            long decidedMillis = log.host().runtime().millis() - TimeUnit.NANOSECONDS.toMillis(clock.now() - decidedAt);
+            long due = fail.due() + decidedMillis - doubtedMillis.getAsLong();
+            outcome = Optional.of(new QueueRecord.Fail(fail.job(), token, fail.code(), fail.text(), false, due));
+            doubtedMillis = OptionalLong.empty();
+        }
+        return true;
     }
 
     private static boolean isOver(Optional<PendingWrite> write) {
@@ -259,7 +283,13 @@ final class QueueAttempt {
 
     @GuardedBy("live")
     private void decide(QueueRecord record) {
-        outcome = outcome.or(() -> Optional.of(record));
+        if (outcome.isEmpty()) {
+            outcome = Optional.of(record);
+            decidedAt = clock.now();
+            doubtedMillis = log.host().knowsTime()
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(log.host().runtime().millis());
+        }
         decided.complete(true);
     }
 

@@ -305,6 +305,9 @@ final class QueuedJob implements IncomingJob {
     @Override
     public void storeSleep(String name, Duration duration) {
         ClientRuntime runtime = log.host().runtime();
+        if (!log.host().knowsTime()) { // the host may have slept, which the next answer of a node tells
+            boolean unused = await(log.reader().catchUp());
+        }
         long planned = runtime.millis() + QueueLimits.requireDelay(duration).toMillis();
         CallPart stored =
                 storeStep(name, SLEEP, new BinaryOutput().number(planned).toBytes());
