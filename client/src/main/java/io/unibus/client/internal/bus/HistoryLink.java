@@ -5,6 +5,7 @@ import io.unibus.protocol.RoomId;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,6 +15,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * only the session's task changes the rooms.
  */
 final class HistoryLink {
+    /** Leaves a margin to the 500,000 characters of subjects that a node grants to one connection. 3,000 rooms with usual ids fit. */
+    private static final int MAX_PERMISSION_CHARACTERS = 420_000;
+
     private final BusLink link;
 
     /** The rooms that the server has denied since they were last requested or dropped. */
@@ -22,6 +26,11 @@ final class HistoryLink {
     private final Set<RoomId> rooms;
     private final AtomicLong writes = new AtomicLong();
     private final AtomicLong flushedWrites = new AtomicLong();
+
+    /** The rooms that it has ever adopted. The grant of a dropped room stays, and takes its space. */
+    private final Set<RoomId> granted = new HashSet<>();
+
+    private int permissionCharacters;
 
     private HistoryLink(BusLink link, Set<RoomId> rooms, Set<RoomId> denied) {
         this.link = link;
@@ -53,6 +62,21 @@ final class HistoryLink {
 
     void adopt(RoomId room) {
         rooms.add(room);
+        if (granted.add(room)) {
+            permissionCharacters += permissionLength(room);
+        }
+    }
+
+    boolean hasSpaceFor(RoomId room) {
+        return granted.contains(room) || permissionCharacters + permissionLength(room) <= MAX_PERMISSION_CHARACTERS;
+    }
+
+    /** Counts as a node does: four subjects, each with quotation marks and a comma. */
+    private static int permissionLength(RoomId room) {
+        return BusSubjects.written(room).length()
+                + BusSubjects.logged(room).length()
+                + 2 * BusSubjects.requests(room).length()
+                + 4 * 3;
     }
 
     boolean isDenied(RoomId room) {

@@ -29,9 +29,6 @@ final class HistoryLinks {
     /** So many ids of any length fit into a login. */
     static final int MAX_NEWEST_ROOMS = 50;
 
-    /** Leaves a margin to the 3,600 rooms that a node grants to one connection. */
-    static final int MAX_LARGE_ROOMS = 3_000;
-
     /** A reload for any client refuses the logins that it meets. */
     private static final int LOGIN_ATTEMPTS = 3;
 
@@ -80,7 +77,7 @@ final class HistoryLinks {
         }
         Map<HistoryLink, Set<RoomId>> requests = new HashMap<>();
         for (RoomId room : rooms) {
-            HistoryLink large = largeWithSpace();
+            HistoryLink large = largeWithSpaceFor(room);
             assign(List.of(room), large);
             large.subscribe(room);
             requests.computeIfAbsent(large, first -> new HashSet<>()).add(room);
@@ -120,10 +117,9 @@ final class HistoryLinks {
         rooms.stream().filter(next::isDenied).map(BusSubjects::logged).forEach(onDenied);
     }
 
-    private HistoryLink largeWithSpace() throws IOException, InterruptedException {
+    private HistoryLink largeWithSpaceFor(RoomId room) throws IOException, InterruptedException {
         Optional<HistoryLink> found = links.stream()
-                .filter(link ->
-                        !newest.equals(Optional.of(link)) && link.rooms().size() < MAX_LARGE_ROOMS)
+                .filter(link -> !newest.equals(Optional.of(link)) && link.hasSpaceFor(room))
                 .findFirst();
         return found.isPresent() ? found.get() : logIn(List.of());
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a session with many histories, against a server that grants a connection only the rooms that it has named. */
 final class LinkGroupTest {
-    private static final int ROOMS_OF_A_CONNECTION = 3_600;
+    private static final int PERMISSION_CHARACTERS = 500_000;
 
     private final ManualRuntime runtime = new ManualRuntime();
     private final ScriptedNodes nodes = new ScriptedNodes();
@@ -41,6 +41,8 @@ final class LinkGroupTest {
     private final Map<RecordingLink, Set<RoomId>> granted = new HashMap<>();
     private final List<Listening> histories = new ArrayList<>();
     private int reloads;
+    private int opened;
+    private int idLength = 27;
 
     private static final class Listening implements GrantedSubject {
         private final String subject;
@@ -106,7 +108,7 @@ final class LinkGroupTest {
                 Set<RoomId> rooms = Objects.requireNonNull(granted.get(link));
                 link.named.stream()
                         .flatMap(List::stream)
-                        .filter(room -> rooms.size() < ROOMS_OF_A_CONNECTION)
+                        .filter(room -> (rooms.size() + 1) * (4 * idLength + 28) <= PERMISSION_CHARACTERS)
                         .forEach(rooms::add);
                 link.named.clear();
             }
@@ -122,11 +124,16 @@ final class LinkGroupTest {
 
     private void openHistories(int count, Runnable afterEach) {
         for (int i = 0; i < count; i++) {
-            Listening history = new Listening("_L.r" + histories.size());
+            Listening history = new Listening("_L." + idOf(opened++));
             histories.add(history);
             session.subscribe(history);
             afterEach.run();
         }
+    }
+
+    private String idOf(int room) {
+        String number = Integer.toString(room);
+        return "r".repeat(idLength - number.length()) + number;
     }
 
     /** Asserts that each history is granted, heard on one connection, and written on that one. */
@@ -192,15 +199,38 @@ final class LinkGroupTest {
     }
 
     @Test
+    void connectionGetsFewerRoomsWithLongIds() {
+        idLength = 64;
+        openHistories(2_000, () -> {});
+        settle();
+
+        assertAllCarried();
+    }
+
+    @Test
+    void closedRoomsStillFillTheirConnection() {
+        openHistories(2_000, () -> {});
+        settle();
+        List<Listening> closed = histories.subList(1, histories.size());
+        closed.forEach(session::unsubscribe);
+        closed.clear();
+        settle();
+        openHistories(2_000, () -> {});
+        settle();
+
+        assertAllCarried();
+    }
+
+    @Test
     void callsOfARoomStayOnTheFirstConnection() {
         openHistories(20, this::settle);
-        Listening calls = new Listening("_R.r20.all");
+        Listening calls = new Listening("_R." + idOf(20) + ".all");
 
         session.subscribe(calls);
         openHistories(1, this::settle);
 
         assertThat(calls.isGranted).isTrue();
-        assertThat(nodes.links.get(0).subscriptions).contains("_R.r20.all").doesNotContain("_L.r20");
+        assertThat(nodes.links.get(0).subscriptions).contains(calls.subject).doesNotContain("_L." + idOf(20));
     }
 
     @Test
