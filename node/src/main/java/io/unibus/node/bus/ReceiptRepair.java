@@ -68,12 +68,15 @@ final class ReceiptRepair {
 
     private void compare(Message message) {
         String key = keyOf(message);
-        try {
-            if (!isDelivered(key) && stored.taken() > settled) {
-                long received = stored.taken() + stored.pending();
+        if (!isDelivered(key) && stored.taken() > settled) {
+            settled = stored.taken() + stored.pending();
+            try {
                 forwarded.catchUp();
-                settled = received;
+            } catch (IllegalStateException e) { // readers drop duplicates
+                log.debug("stored messages are passed on without a comparison: {}", e.getMessage());
             }
+        }
+        try {
             if (noteDelivery(key)) {
                 deliver(message);
             }

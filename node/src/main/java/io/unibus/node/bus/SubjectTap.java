@@ -2,6 +2,7 @@ package io.unibus.node.bus;
 
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
+import io.nats.client.Message;
 import io.nats.client.MessageHandler;
 import io.nats.client.NUID;
 import java.util.List;
@@ -10,9 +11,13 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Passes the messages on some subjects to a handler, and can wait until that has had them all. Thread-safe; closed by its creator. */
 final class SubjectTap implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SubjectTap.class);
+
     /** Limits what waits for the handler. jnats drops the rest. */
     static final int MAX_PENDING_MESSAGES = 10_000;
 
@@ -27,6 +32,9 @@ final class SubjectTap implements AutoCloseable {
 
     private volatile Optional<Dispatcher> dispatcher = Optional.empty();
 
+    /** The number of dropped messages at the last warning. Used by the handler's thread alone. */
+    private long warnedOf;
+
     SubjectTap(Connection connection, MessageHandler handler) {
         this.connection = connection;
         this.handler = handler;
@@ -38,7 +46,7 @@ final class SubjectTap implements AutoCloseable {
      * @throws IllegalStateException when it does not answer
      */
     void open(String... subjects) {
-        Dispatcher created = connection.createDispatcher(handler);
+        Dispatcher created = connection.createDispatcher(this::take);
         dispatcher = Optional.of(created);
         created.setPendingLimits(MAX_PENDING_MESSAGES, MAX_PENDING_BYTES);
         created.subscribe(
@@ -46,6 +54,17 @@ final class SubjectTap implements AutoCloseable {
                 marker -> Optional.ofNullable(markers.get(marker.getSubject())).ifPresent(CountDownLatch::countDown));
         List.of(subjects).forEach(created::subscribe);
         catchUp();
+    }
+
+    private void take(Message message) throws InterruptedException {
+        long dropped = dispatcher.orElseThrow().getDroppedCount();
+        if (dropped > 10 * warnedOf) { // a lasting overload must not fill the log
+            warnedOf = dropped;
+            log.warn(
+                    "this node was too slow to check {} messages of histories, so some may reach their readers late: lower its load",
+                    dropped);
+        }
+        handler.onMessage(message);
     }
 
     /** Returns the number of messages that were taken from the queue, including the one that the handler has. */
