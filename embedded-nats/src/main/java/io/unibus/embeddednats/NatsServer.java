@@ -265,6 +265,7 @@ public final class NatsServer implements AutoCloseable {
         Optional<SSLContext> probeTls = Optional.empty();
         StateListener listener = (state, reason) -> {};
         LogListener logListener = line -> {};
+        StoreListener storeListener = new StoreListener() {};
         LauncherPrograms launchers = LauncherPrograms.found();
         TimeSource timing = TimeSource.system();
 
@@ -302,6 +303,11 @@ public final class NatsServer implements AutoCloseable {
         /** Sets a listener for the children's log, which also goes to the logger {@code nats-server}. */
         public Builder logListener(LogListener value) {
             logListener = value;
+            return this;
+        }
+
+        public Builder storeListener(StoreListener value) {
+            storeListener = value;
             return this;
         }
 

@@ -1,12 +1,10 @@
 package io.unibus.embeddednats;
 
+import io.unibus.embeddednats.internal.ReplicaFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -28,7 +26,7 @@ public final class StreamFiles {
     public static void copyForOneServer(Path stream, Path target) throws IOException {
         String name = String.valueOf(stream.getFileName());
         byte[] description = Files.readAllBytes(stream.resolve(DESCRIPTION));
-        if (!Files.readString(stream.resolve(CHECKSUM)).strip().equals(checksum(name, description))) {
+        if (!Files.readString(stream.resolve(CHECKSUM)).strip().equals(ReplicaFolder.checksumOf(name, description))) {
             throw new IOException("the description of stream " + name + " is damaged, or in a form that is not known");
         }
         byte[] singleReplica = new String(description, StandardCharsets.UTF_8)
@@ -36,7 +34,7 @@ public final class StreamFiles {
                 .getBytes(StandardCharsets.UTF_8);
         Files.createDirectories(target.resolve(MESSAGES));
         Files.write(target.resolve(DESCRIPTION), singleReplica);
-        Files.writeString(target.resolve(CHECKSUM), checksum(name, singleReplica));
+        Files.writeString(target.resolve(CHECKSUM), ReplicaFolder.checksumOf(name, singleReplica));
         for (Path file : list(stream.resolve(MESSAGES))) {
             Files.copy(file, target.resolve(MESSAGES).resolve(file.getFileName()));
         }
@@ -45,15 +43,6 @@ public final class StreamFiles {
     private static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(Files::isRegularFile).toList();
-        }
-    }
-
-    private static String checksum(String name, byte[] description) {
-        try {
-            byte[] key = MessageDigest.getInstance("SHA-256").digest(name.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().toHexDigits(Long.reverseBytes(HighwayHash.of(key, description)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
         }
     }
 }

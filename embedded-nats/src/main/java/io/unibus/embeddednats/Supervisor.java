@@ -34,6 +34,7 @@ final class Supervisor implements Runnable {
     private final ServerLifecycle lifecycle;
     private final ParentDeathGuard guard;
     private final LogDelivery lines;
+    private final StoreListener storeListener;
     private final ReadinessProbe probe;
     private final ChildTermination termination;
     private final Duration startLimit;
@@ -53,6 +54,7 @@ final class Supervisor implements Runnable {
         this.files = new RunDirectory(PrivateFiles.directory(settings.runDirectory));
         this.tlsFiles = tlsFiles;
         this.guard = new ParentDeathGuard(launchers, files.configFile());
+        this.storeListener = settings.storeListener;
         this.lines = new LogDelivery(settings.logListener);
         // A clustered JetStream does not answer without a quorum, and the servers must be able to start one by one.
         boolean queryJetStream =
@@ -232,6 +234,7 @@ final class Supervisor implements Runnable {
     private Optional<Failure> runOnce() throws InterruptedException {
         ChildProcess child;
         StoreSize store;
+        storeListener.beforeStart();
         try {
             store = StoreSize.of(config.storeDirectory());
             removeChildFiles();
@@ -255,6 +258,9 @@ final class Supervisor implements Runnable {
             child.kill();
             child.output().awaitEnd(OUTPUT_LIMIT_MILLIS);
             lifecycle.childEnded();
+            if (!child.isAlive()) {
+                storeListener.afterEnd();
+            }
         }
     }
 

@@ -1,0 +1,13 @@
+package io.unibus.embeddednats;
+
+/**
+ * Is called at the moments when no child uses the store, so that it can check or move the store's files. The directories are locked.
+ * It runs on the supervisor's thread, so no child starts before it returns. It must not throw.
+ */
+public interface StoreListener {
+    /** Runs before each child is started. */
+    default void beforeStart() {}
+
+    /** Runs after each child has ended, for whatever reason. */
+    default void afterEnd() {}
+}

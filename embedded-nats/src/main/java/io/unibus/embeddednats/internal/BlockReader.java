@@ -1,0 +1,162 @@
+package io.unibus.embeddednats.internal;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/**
+ * Reads the records of a block, and checks each. Used by one thread, which closes it.
+ *
+ * <p>A record has its length (4 bytes, whose top bit announces headers), sequence (8), time (8), the length of its subject (2), the
+ * subject, the length of its headers (4, only with headers), headers, data and checksum (8). Numbers are little endian. The checksum
+ * covers all but the three lengths.
+ */
+final class BlockReader implements AutoCloseable {
+    enum Kind {
+        MESSAGE,
+        /** Stands for one or more sequences that this replica was told to leave out, up to its own. */
+        SKIP,
+        /** Deletes an earlier message, or keeps the last sequence of an empty stream. */
+        TOMBSTONE,
+        /** A record with a wrong checksum. */
+        BAD,
+        /** The rest of the block is no record. */
+        UNREADABLE,
+        /** The block ends within a record, as after a kill or during a write. */
+        TORN,
+        END
+    }
+
+    private static final int HEAD_BYTES = 22;
+    private static final int MIN_BYTES = HEAD_BYTES + Long.BYTES;
+    private static final int MAX_BYTES = 32 << 20;
+    private static final int BUFFER_BYTES = 64 << 10;
+    private static final long SKIP_BIT = 1L << 63;
+    private static final long TOMBSTONE_BIT = 1L << 62;
+
+    private final InputStream in;
+    private final HighwayHash hash;
+    private long left;
+    private ByteBuffer record = littleEndian(new byte[1024]);
+    private int length;
+    private long sequence;
+    private long subjectHash;
+
+    private BlockReader(InputStream in, long size, HighwayHash hash) {
+        this.in = in;
+        this.left = size;
+        this.hash = hash;
+    }
+
+    /** Opens a block of a stream or a Raft log. What is appended later is not read. */
+    static BlockReader open(Path file, String owner, long number) throws IOException {
+        InputStream in = Files.newInputStream(file);
+        try {
+            int size = in.available();
+            return new BlockReader(
+                    new BufferedInputStream(in, Math.max(1, Math.min(size, BUFFER_BYTES))),
+                    size,
+                    new HighwayHash(owner + "-" + number));
+        } catch (IOException e) {
+            in.close();
+            throw e;
+        }
+    }
+
+    /** Reads the next record. Nothing follows {@link Kind#UNREADABLE}, {@link Kind#TORN} and {@link Kind#END}. */
+    Kind next() throws IOException {
+        length = 0;
+        if (left == 0) {
+            return Kind.END;
+        }
+        if (!readUpTo(HEAD_BYTES)) {
+            return Kind.TORN;
+        }
+        int announced = record.getInt(0) & Integer.MAX_VALUE;
+        if (announced < MIN_BYTES || announced > MAX_BYTES || !readUpTo(announced)) {
+            return judgeRest(announced);
+        }
+        long marked = record.getLong(4);
+        sequence = marked & ~(SKIP_BIT | TOMBSTONE_BIT);
+        if (!isWhole(record)) {
+            return Kind.BAD;
+        }
+        return (marked & TOMBSTONE_BIT) != 0 ? Kind.TOMBSTONE : marked > 0 ? Kind.MESSAGE : Kind.SKIP;
+    }
+
+    /** Reads on until the record has a length, and returns false if the block ends before. */
+    private boolean readUpTo(int wanted) throws IOException {
+        int end = (int) Math.min(wanted, length + left);
+        if (end > record.capacity()) {
+            record = littleEndian(Arrays.copyOf(record.array(), end));
+        }
+        int read = in.readNBytes(record.array(), length, end - length);
+        left = read < end - length ? 0 : left - read;
+        length += read;
+        return length == wanted;
+    }
+
+    /** Tells an unfinished write from a wrong length: only after the latter does the block still end with a whole record. */
+    private Kind judgeRest(int announced) throws IOException {
+        readUpTo(MAX_BYTES);
+        byte[] rest = Arrays.copyOf(record.array(), length);
+        if (announced < MIN_BYTES || announced > MAX_BYTES) {
+            return Arrays.equals(rest, new byte[rest.length]) ? Kind.TORN : Kind.UNREADABLE; // zeros follow a power cut
+        }
+        for (int at = 0; at <= rest.length - MIN_BYTES; at++) {
+            if (at == 0 || (record.getInt(at) & Integer.MAX_VALUE) == rest.length - at) {
+                length = rest.length - at;
+                if (isWhole(littleEndian(Arrays.copyOfRange(rest, at, rest.length)))) {
+                    return Kind.UNREADABLE;
+                }
+            }
+        }
+        return Kind.TORN;
+    }
+
+    /** Checks a record. It moves the parts that the checksum covers together, and so destroys the head. */
+    private boolean isWhole(ByteBuffer whole) {
+        byte[] bytes = whole.array();
+        int subject = Short.toUnsignedInt(whole.getShort(20));
+        int shift = whole.getInt(0) < 0 ? Integer.BYTES : 0;
+        int content = length - MIN_BYTES - subject - shift;
+        if (content < 0 || (shift > 0 && Integer.compareUnsigned(whole.getInt(HEAD_BYTES + subject), content) > 0)) {
+            return false;
+        }
+        subjectHash = 0;
+        for (int at = HEAD_BYTES; at < HEAD_BYTES + subject; at++) {
+            subjectHash = (subjectHash ^ bytes[at]) * 0x9e3779b97f4a7c15L;
+            subjectHash ^= subjectHash >>> 29;
+        }
+        System.arraycopy(bytes, HEAD_BYTES, bytes, HEAD_BYTES + shift, subject);
+        System.arraycopy(bytes, 4, bytes, 6 + shift, 2 * Long.BYTES);
+        return hash.isTrailerRight(bytes, 6 + shift, length);
+    }
+
+    long sequence() {
+        return sequence;
+    }
+
+    long subjectHash() {
+        return subjectHash;
+    }
+
+    /** Returns the number of bytes that the last call of {@link #next} has read. */
+    int length() {
+        return length;
+    }
+
+    private static ByteBuffer littleEndian(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+}

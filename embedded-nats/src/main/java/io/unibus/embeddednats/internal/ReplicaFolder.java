@@ -1,0 +1,147 @@
+package io.unibus.embeddednats.internal;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A directory of a store that holds a stream, or the Raft log and snapshots of a stream or of the meta group. The methods throw
+ * {@link IOException} when a file cannot be opened, which says nothing about damage.
+ *
+ * @param stream the name of the stream; {@link #META} for the meta group, and for a Raft log that names none
+ */
+public record ReplicaFolder(Path path, String stream, boolean isRaft) {
+    public static final String META = "_meta_";
+
+    /** The versions of nats-server whose files these classes were tested with. */
+    public static final Set<String> TESTED_VERSIONS = Set.of("2.15.1");
+
+    private static final Pattern BLOCK = Pattern.compile("(\\d{1,10})\\.blk");
+    private static final Pattern SNAPSHOT = Pattern.compile("snap\\.\\d+\\.\\d+");
+    private static final Pattern STREAM_OF_GROUP = Pattern.compile("\"stream\":\"([-\\w]+)\"");
+    private static final String DESCRIPTION = "meta.inf";
+
+    /** Returns all folders of a store. */
+    public static List<ReplicaFolder> in(Path store) throws IOException {
+        List<ReplicaFolder> folders = new ArrayList<>();
+        for (Path account : StoreFiles.list(store.resolve("jetstream"))) {
+            for (Path group : StoreFiles.list(account.resolve("_js_"))) {
+                Matcher named = STREAM_OF_GROUP.matcher(descriptionIn(group));
+                folders.add(new ReplicaFolder(group, named.find() ? named.group(1) : META, true));
+            }
+            for (Path stream : StoreFiles.list(account.resolve("streams"))) {
+                if (!StoreFiles.nameOf(stream).startsWith(".")) { // the remains of a deleted stream
+                    folders.add(new ReplicaFolder(stream, StoreFiles.nameOf(stream), false));
+                }
+            }
+        }
+        return folders;
+    }
+
+    private static String descriptionIn(Path folder) throws IOException {
+        return new String(StoreFiles.read(folder.resolve(DESCRIPTION)), StandardCharsets.ISO_8859_1);
+    }
+
+    /** Returns the content of {@code meta.sum} for the description of a stream. */
+    public static String checksumOf(String stream, byte[] description) {
+        return HexFormat.of()
+                .toHexDigits(Long.reverseBytes(new HighwayHash(stream).of(description, 0, description.length)));
+    }
+
+    /** Returns the size of the blocks. */
+    public long bytes() throws IOException {
+        return blocks().values().stream()
+                .mapToLong(block -> block.toFile().length())
+                .sum();
+    }
+
+    public boolean hasBlocks() throws IOException {
+        return !blocks().isEmpty();
+    }
+
+    private NavigableMap<Long, Path> blocks() throws IOException {
+        NavigableMap<Long, Path> blocks = new TreeMap<>();
+        for (Path file : StoreFiles.list(path.resolve("msgs"))) {
+            blockNumber(file).ifPresent(number -> blocks.put(number, file));
+        }
+        return blocks;
+    }
+
+    static Optional<Long> blockNumber(Path file) {
+        Matcher block = BLOCK.matcher(StoreFiles.nameOf(file));
+        return block.matches() ? Optional.of(Long.parseLong(block.group(1))) : Optional.empty();
+    }
+
+    static boolean isSnapshot(Path file) {
+        return SNAPSHOT.matcher(StoreFiles.nameOf(file)).matches();
+    }
+
+    /** Returns whether the server acknowledges a record only once it is in these blocks. With replicas, Raft's log has it first. */
+    public boolean isWrittenThrough() throws IOException {
+        return descriptionIn(path).contains("\"num_replicas\":1,");
+    }
+
+    public Optional<StreamIndex> index() throws IOException {
+        return StreamIndex.read(path.resolve("msgs").resolve(StreamIndex.FILE), StoreFiles.nameOf(path));
+    }
+
+    /** Returns whether the index knows the last record. If not, a server that starts cuts each block off at its first bad record. */
+    public boolean isIndexCurrent() throws IOException {
+        byte[] index = StoreFiles.tail(path.resolve("msgs").resolve(StreamIndex.FILE), 2 * Long.BYTES);
+        Map.Entry<Long, Path> last = blocks().lastEntry();
+        return last != null
+                && index.length == 2 * Long.BYTES
+                && Arrays.equals(Arrays.copyOf(index, Long.BYTES), StoreFiles.tail(last.getValue(), Long.BYTES));
+    }
+
+    /** Checks the small files: the description of a stream, or the snapshots of a Raft group. */
+    public List<FileFault> checkHeads() throws IOException {
+        List<FileFault> faults = new ArrayList<>();
+        if (isRaft) {
+            for (Path snapshot : StoreFiles.list(path.resolve("snapshots"))) {
+                byte[] bytes = isSnapshot(snapshot) ? StoreFiles.read(snapshot) : new byte[0];
+                if (bytes.length > 0
+                        && !new HighwayHash(StoreFiles.nameOf(path)).isTrailerRight(bytes, 0, bytes.length)) {
+                    faults.add(FileFault.withoutRecords("a snapshot has a wrong checksum"));
+                }
+            }
+            return faults;
+        }
+        byte[] description = StoreFiles.read(path.resolve(DESCRIPTION));
+        String stored = new String(StoreFiles.read(path.resolve("meta.sum")), StandardCharsets.ISO_8859_1);
+        if (description.length > 0 && !stored.isEmpty() && !stored.strip().equals(checksumOf(stream, description))) {
+            faults.add(new FileFault("its description has a wrong checksum", 1, Long.MAX_VALUE));
+        }
+        return faults;
+    }
+
+    /**
+     * Checks all files.
+     *
+     * @param shortened the faults of blocks that are known to have lost their ends or to be gone, by their numbers
+     */
+    public BlockScan scan(Map<Long, String> shortened, ReadListener listener) throws IOException, InterruptedException {
+        BlockScan scan =
+                new BlockScan(StoreFiles.nameOf(path), descriptionIn(path).contains("\"max_msgs_per_subject\":1,"));
+        checkHeads().forEach(scan::note);
+        NavigableMap<Long, Path> blocks = blocks();
+        shortened.keySet().forEach(number -> blocks.put(number, path.resolve("msgs/" + number + ".blk")));
+        for (Map.Entry<Long, Path> block : blocks.entrySet()) {
+            scan.add(block.getValue(), block.getKey(), block.getKey().equals(blocks.lastKey()), listener);
+            Optional.ofNullable(shortened.get(block.getKey())).ifPresent(scan::breakOff);
+        }
+        scan.finish();
+        return scan;
+    }
+}
